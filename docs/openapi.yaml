@@ -1892,7 +1892,8 @@ components:
             room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
             messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
             message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
-            thread_followed, team_named, status_set]
+            thread_followed, team_named, status_set, sign_in_rule_set, factor_set, factor_ended,
+            code_used, provider_allowed, provider_refused]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}

@@ -65,13 +65,16 @@ enum { /* sets of kinds */
        EVERYTHING = TOKEN | SESSIONS | INVITATIONS | RESET_LINK
 };
 
-static const unsigned ended_by[EVENT_KINDS] = {[EVENT_TOKEN_SET] = TOKEN,
-                                               [EVENT_PASSWORD_SET] = SESSIONS | RESET_LINK,
-                                               [EVENT_IDENTITY_LINKED] = SESSIONS | RESET_LINK,
-                                               [EVENT_RESET_LINK_MADE] =
-                                                   TOKEN | SESSIONS | RESET_LINK,
-                                               [EVENT_ACCOUNT_DEACTIVATED] = EVERYTHING,
-                                               [EVENT_ACCOUNT_ERASED] = EVERYTHING};
+static const unsigned ended_by[EVENT_KINDS] = {
+    [EVENT_TOKEN_SET] = TOKEN,
+    [EVENT_PASSWORD_SET] = SESSIONS | RESET_LINK,
+    [EVENT_IDENTITY_LINKED] = SESSIONS | RESET_LINK,
+    [EVENT_FACTOR_SET] = SESSIONS, /* so every session after a password has had a code */
+    [EVENT_RESET_LINK_MADE] = TOKEN | SESSIONS | RESET_LINK,
+    [EVENT_PROVIDER_REFUSED] = TOKEN | SESSIONS | INVITATIONS,
+    [EVENT_ACCOUNT_DEACTIVATED] = EVERYTHING,
+    [EVENT_ACCOUNT_ERASED] = EVERYTHING,
+};
 
 /* Returns the number of the session that must end to make room for another one, or 0. A script that
  * signs in again and again ends its own sessions first. */
@@ -145,9 +148,9 @@ static void add_credential(struct account *account, const struct event *event,
     credential.number = event->number;
     credential.made_ms = event->at_ms;
     if (credential.kind == CREDENTIAL_TOKEN) credential.ends_ms = AT_MS_MAX;
+    bool lasts = credential.way == WAY_PASSWORD || event->version >= 4;
     if (credential.kind == CREDENTIAL_SESSION)
-        credential.ends_ms =
-            event->at_ms + (credential.way == WAY_PASSWORD ? SESSION_MS : SESSION_EXTERNAL_MS);
+        credential.ends_ms = event->at_ms + (lasts ? SESSION_MS : SESSION_EXTERNAL_MS);
     account->credentials[account->credentials_count++] = credential;
 }
 
@@ -191,6 +194,7 @@ static void erase(struct account *account, struct account_erasures *erasures)
                                           .proof = account->proof_number,
                                           .status = account->status_number,
                                           .choices = account->choices_number,
+                                          .factor = account->factor_number,
                                           .needs_wipe = true};
     *account = (struct account){.id = account->id,
                                 .role = ROLE_MEMBER,
@@ -207,6 +211,30 @@ static void lock(struct account *account, const struct event *event)
     account->is_locked = true;
     account->reset_ms = is_expected ? 0 : event->at_ms;
     account->reset_by = event->sender_id;
+}
+
+/* The number 0 ends the factor. */
+static void set_factor(struct account *account, uint64_t number, const struct account_body *body,
+                       struct account_erasures *erasures)
+{
+    erasures->factor = replace(&account->factor_number, number);
+    erasures->needs_wipe |= erasures->factor != 0;
+    account->code_step = body->step;
+    memset(account->factor_seed, 0, FACTOR_SEED_SIZE);
+    account->has_factor =
+        number != 0 && slice_to_bytes(body->text, account->factor_seed, FACTOR_SEED_SIZE);
+}
+
+static void set_proof(struct account *account, const struct event *event,
+                      const struct account_body *body, struct account_erasures *erasures)
+{
+    erasures->proof = replace(&account->proof_number, event->number);
+    erasures->needs_wipe = erasures->proof != 0;
+    set_text(account->proof, sizeof account->proof, body->text);
+    account->is_locked = account->is_covered = false;
+    account->has_identity = event->kind == EVENT_IDENTITY_LINKED;
+    if (erasures->proof != 0 || !account->has_identity) account->is_admitted = false;
+    if (account->has_identity) set_factor(account, 0, body, erasures);
 }
 
 static void change(struct account *account, const struct event *event,
@@ -234,13 +262,17 @@ static void change(struct account *account, const struct event *event,
         erasures->needs_wipe = true;
         break;
     case EVENT_PASSWORD_SET:
-    case EVENT_IDENTITY_LINKED:
-        erasures->proof = replace(&account->proof_number, event->number);
-        erasures->needs_wipe = erasures->proof != 0;
-        set_text(account->proof, sizeof account->proof, body->text);
-        account->is_locked = false;
-        account->has_identity = event->kind == EVENT_IDENTITY_LINKED;
-        if (erasures->proof != 0 || !account->has_identity) account->is_admitted = false;
+    case EVENT_IDENTITY_LINKED: set_proof(account, event, body, erasures); break;
+    case EVENT_FACTOR_SET: set_factor(account, event->number, body, erasures); break;
+    case EVENT_FACTOR_ENDED: set_factor(account, 0, body, erasures); break;
+    case EVENT_CODE_USED: account->code_step = body->step; break;
+    case EVENT_PROVIDER_ALLOWED: account->is_covered = true; break;
+    case EVENT_SIGN_IN_RULE_SET:
+        account->rule = body->rule;
+        account->rule_number = event->number;
+        break;
+    case EVENT_SESSION_RENEWED: /* a provider or a proxy has named the person again */
+        if (!account_has_password(account)) account->signed_in_ms = event->at_ms;
         break;
     case EVENT_ROLE_SET: account->role = body->role; break;
     case EVENT_ACCOUNT_DEACTIVATED: account->is_active = false; break;

@@ -25,14 +25,22 @@
  *   push_subscribed       the number of a session, and "SUBSCRIPTION"; it replaces that session's
  *   push_ended            the number of the push_subscribed
  *   team_named            the team's name, or empty for none; the operator's account has it
+ *   sign_in_rule_set      "any", "second-factor" or "provider"; the operator's account has it
+ *   factor_set            "PROOF STEP SEED", with the seed of the one-time codes in hex
+ *   code_used             "PROOF STEP"; each must have a later step than the last
+ *   factor_ended          empty
+ *   provider_allowed      empty: accounts.oidc_allow covers the person, so it decides from now on
+ *   provider_refused      empty: it no longer does. Ends their sessions, token and invitations
  *
  * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
- * hex. PROOF is the number of the password, identity or reset link that the node has checked.
+ * hex. PROOF is the number of the password, identity or reset link that the node has checked. For
+ * a session of somebody with a second factor, it is that of a later event that had a code. STEP is
+ * the code's time step (RFC 6238).
  *
- * A login, a name, a picture, a status, a password and an identity are erased from the history when
- * they are replaced, and an export lacks the secret bodies. So the state must be the same whether
- * or not a replaced body is still there: what an event ends never depends on such a body. From
- * version 4 on, choices about notifications are erased too, because they have the time zone.
+ * A login, a name, a picture, a status, a password, an identity and a seed are erased from the
+ * history when they are replaced, and an export lacks the secret bodies. So the state must be the
+ * same whether or not a replaced body is still there: what an event ends never depends on such a
+ * body. From version 4 on, choices about notifications are erased too: they have the time zone.
  *
  * An account is immutable and counted. Pure.
  */
@@ -51,15 +59,18 @@ enum {
     PERSON_STATUS_MAX = 4 * STATUS_CODE_POINTS_MAX, /* bytes */
     PICTURE_SIDE_MAX = 1024,                        /* pixels */
     CLUSTER_TAG_SIZE = 8,
+    FACTOR_SEED_SIZE = 20,
     SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
     INVITATIONS_MAX = 200, /* of one account, until they expire or are used up */
     INVITATION_USES_MAX = 10000,
     ACCOUNT_BODY_MAX = 2560 /* bytes in the body of an event about an account */
 };
 
-#define DAY_IN_MS           INT64_C(86400000)
-#define SESSION_MS          (30 * DAY_IN_MS) /* from the last renewal, after a password */
-#define SESSION_EXTERNAL_MS DAY_IN_MS        /* after a provider or a proxy; it is not renewed */
+#define DAY_IN_MS  INT64_C(86400000)
+#define SESSION_MS (30 * DAY_IN_MS) /* from the last renewal */
+/* A session of a provider or a proxy lapses after this time, until they name the person again. One
+ * from before data format 4 ends instead. */
+#define SESSION_EXTERNAL_MS DAY_IN_MS
 
 enum role { ROLE_MEMBER, ROLE_ADMIN, ROLE_BOT, ROLE_OPERATOR, ROLES };
 extern const char *const role_names[ROLES];
@@ -68,6 +79,10 @@ bool role_read(enum role *role, struct slice name);
 
 enum sign_in_way { WAY_PASSWORD, WAY_PROVIDER, WAY_PROXY, WAYS };
 extern const char *const way_names[WAYS];
+
+enum sign_in_rule { RULE_ANY, RULE_SECOND_FACTOR, RULE_PROVIDER, SIGN_IN_RULES };
+extern const char *const rule_names[SIGN_IN_RULES];
+bool rule_read(enum sign_in_rule *rule, struct slice name);
 
 enum credential_kind {
     CREDENTIAL_TOKEN, /* for scripts and bots; an account has at most one */
@@ -94,6 +109,7 @@ struct account {
     enum role role;
     bool is_active, is_erased;
     bool is_admitted; /* a provider or a proxy let the person in, without an invitation */
+    bool is_covered;  /* accounts.oidc_allow has covered this identity, however the person joined */
     int64_t created_ms;
     int64_t signed_in_ms; /* when the last session began; 0 = never */
     uint64_t invitation;  /* number of the invitation that created it, or 0 */
@@ -116,11 +132,18 @@ struct account {
     struct sender_id reset_by;
     bool is_locked; /* a reset link was made after `proof` was set: no password signs in */
 
+    uint64_t factor_number; /* of the factor_set; 0 = none */
+    uint64_t code_step;     /* of the last code that was used */
+    bool has_factor;        /* false after an import, which lacks the seed */
+    uint8_t factor_seed[FACTOR_SEED_SIZE];
+
     struct notify_choices choices;
     uint64_t choices_number; /* of the notifications_set, if it is erasable; else 0 */
     bool has_push_key;       /* only the operator */
     uint8_t push_key[PUSH_PRIVATE_SIZE];
     char team[NAME_MAX_BYTES + 1]; /* only the operator: the team's name, or empty */
+    enum sign_in_rule rule;        /* only the operator */
+    uint64_t rule_number;          /* of the sign_in_rule_set, or 0 */
 
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;
@@ -184,6 +207,8 @@ struct account_body { /* which members are set depends on the kind */
     struct sender_id inviter;
     int64_t created_ms;
     int64_t ends_ms; /* of a status */
+    uint64_t step;   /* of a one-time code */
+    enum sign_in_rule rule;
     struct credential credential;
 };
 
@@ -194,7 +219,7 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
 /* ---- events ---- */
 
 struct account_erasures { /* events whose bodies the store must erase; 0 = none */
-    uint64_t login, name, picture, proof, status, choices;
+    uint64_t login, name, picture, proof, status, choices, factor;
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 

@@ -6,6 +6,14 @@
 
 const char *const role_names[ROLES] = {"member", "admin", "bot", "operator"};
 const char *const way_names[WAYS] = {"password", "provider", "proxy"};
+const char *const rule_names[SIGN_IN_RULES] = {"any", "second-factor", "provider"};
+
+bool rule_read(enum sign_in_rule *rule, struct slice name)
+{
+    for (*rule = RULE_PROVIDER; *rule != RULE_ANY && !slice_is(name, rule_names[*rule]);)
+        --*rule;
+    return slice_is(name, rule_names[*rule]);
+}
 
 bool role_read(enum role *role, struct slice name)
 {
@@ -111,6 +119,14 @@ static bool read_status(struct account_body *body, struct slice rest)
     return take_line(body, rest, PERSON_STATUS_MAX);
 }
 
+static bool read_code(struct account_body *body, bool has_seed, struct slice rest)
+{
+    uint8_t seed[FACTOR_SEED_SIZE];
+    if (!take_number(&rest, &body->number) || !take_number(&rest, &body->step)) return false;
+    body->text = rest;
+    return has_seed ? slice_to_bytes(rest, seed, sizeof seed) : rest.len == 0;
+}
+
 bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text)
 {
     *body = (struct account_body){.role = ROLE_MEMBER};
@@ -121,6 +137,9 @@ bool account_body_read(struct account_body *body, enum event_kind kind, struct s
     case EVENT_TEAM_NAMED: return text.len == 0 || take_line(body, text, NAME_MAX_BYTES);
     case EVENT_STATUS_SET: return read_status(body, text);
     case EVENT_ROLE_SET: return role_read(&body->role, text);
+    case EVENT_SIGN_IN_RULE_SET: return rule_read(&body->rule, text);
+    case EVENT_FACTOR_SET:
+    case EVENT_CODE_USED: return read_code(body, kind == EVENT_FACTOR_SET, text);
     case EVENT_PASSWORD_SET:
     case EVENT_IDENTITY_LINKED:
         return take_number(&text, &body->number) && take_line(body, text, PASSWORD_HASH_MAX);
@@ -183,6 +202,12 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
         buf_add(out, body->text);
         break;
     case EVENT_ROLE_SET: buf_add(out, slice_from(role_names[body->role])); break;
+    case EVENT_SIGN_IN_RULE_SET: buf_add(out, slice_from(rule_names[body->rule])); break;
+    case EVENT_FACTOR_SET:
+    case EVENT_CODE_USED:
+        buf_printf(out, "%" PRIu64 " %" PRIu64, body->number, body->step);
+        if (kind == EVENT_FACTOR_SET) buf_printf(out, " %.*s", (int)body->text.len, body->text.at);
+        break;
     case EVENT_PASSWORD_SET:
     case EVENT_PUSH_SUBSCRIBED:
     case EVENT_IDENTITY_LINKED:

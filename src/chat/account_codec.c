@@ -7,7 +7,15 @@
 
 enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
 /* All but the first need data format 4. */
-enum { HAS_PUSH_KEY = 1, HAS_TEAM = 2, HAS_STATUS = 4, HAS_CHOICES_NUMBER = 8 };
+enum {
+    HAS_PUSH_KEY = 1,
+    HAS_TEAM = 2,
+    HAS_STATUS = 4,
+    HAS_CHOICES_NUMBER = 8,
+    HAS_RULE = 16,
+    HAS_FACTOR = 32,
+    IS_COVERED = 64
+};
 
 struct codec {
     struct buf *out; /* NULL: it reads from `in` */
@@ -76,6 +84,39 @@ static void walk_choices(struct codec *codec, struct notify_choices *choices)
     bytes(codec, choices->zone, ZONE_NAME_MAX - 1);
 }
 
+/* The members that only some accounts have, after a byte that says which. */
+static void walk_parts(struct codec *codec, struct account *account)
+{
+    unsigned parts =
+        (account->has_push_key ? HAS_PUSH_KEY : 0u) | (account->team[0] != '\0' ? HAS_TEAM : 0u) |
+        (account->status_number != 0 ? HAS_STATUS : 0u) |
+        (account->choices_number != 0 ? HAS_CHOICES_NUMBER : 0u) |
+        (account->rule_number != 0 ? HAS_RULE : 0u) |
+        (account->factor_number != 0 ? HAS_FACTOR : 0u) | (account->is_covered ? IS_COVERED : 0u);
+    parts = choice(codec, parts, 2 * IS_COVERED);
+    account->has_push_key = (parts & HAS_PUSH_KEY) != 0;
+    if (account->has_push_key) bytes(codec, account->push_key, sizeof account->push_key);
+    if ((parts & HAS_TEAM) != 0) bytes(codec, account->team, NAME_MAX_BYTES);
+    if ((parts & HAS_STATUS) != 0) {
+        account->status_number = number(codec, account->status_number, 8);
+        account->status_ends_ms = moment(codec, account->status_ends_ms);
+        bytes(codec, account->status, PERSON_STATUS_MAX);
+    }
+    if ((parts & HAS_CHOICES_NUMBER) != 0)
+        account->choices_number = number(codec, account->choices_number, 8);
+    if ((parts & HAS_RULE) != 0) {
+        account->rule_number = number(codec, account->rule_number, 8);
+        account->rule = choice(codec, account->rule, SIGN_IN_RULES);
+    }
+    if ((parts & HAS_FACTOR) != 0) {
+        account->factor_number = number(codec, account->factor_number, 8);
+        account->code_step = number(codec, account->code_step, 8);
+        account->has_factor = choice(codec, account->has_factor, 2);
+        bytes(codec, account->factor_seed, FACTOR_SEED_SIZE);
+    }
+    account->is_covered = (parts & IS_COVERED) != 0;
+}
+
 static void walk_account(struct codec *codec, struct account *account)
 {
     account->role = choice(codec, account->role, ROLES);
@@ -97,21 +138,7 @@ static void walk_account(struct codec *codec, struct account *account)
     account->reset_ms = moment(codec, account->reset_ms);
     bytes(codec, &account->reset_by, sizeof account->reset_by);
     walk_choices(codec, &account->choices);
-    unsigned parts = (account->has_push_key ? HAS_PUSH_KEY : 0u) |
-                     (account->team[0] != '\0' ? HAS_TEAM : 0u) |
-                     (account->status_number != 0 ? HAS_STATUS : 0u) |
-                     (account->choices_number != 0 ? HAS_CHOICES_NUMBER : 0u);
-    parts = choice(codec, parts, 2 * HAS_CHOICES_NUMBER);
-    account->has_push_key = (parts & HAS_PUSH_KEY) != 0;
-    if (account->has_push_key) bytes(codec, account->push_key, sizeof account->push_key);
-    if ((parts & HAS_TEAM) != 0) bytes(codec, account->team, NAME_MAX_BYTES);
-    if ((parts & HAS_STATUS) != 0) {
-        account->status_number = number(codec, account->status_number, 8);
-        account->status_ends_ms = moment(codec, account->status_ends_ms);
-        bytes(codec, account->status, PERSON_STATUS_MAX);
-    }
-    if ((parts & HAS_CHOICES_NUMBER) != 0)
-        account->choices_number = number(codec, account->choices_number, 8);
+    walk_parts(codec, account);
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 

@@ -24,6 +24,36 @@ bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *
            (account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR);
 }
 
+enum sign_in_rule accounts_rule(const struct accounts *accounts)
+{
+    return accounts_enabled(accounts) ? accounts_operator(accounts)->rule : RULE_ANY;
+}
+
+/* Under RULE_PROVIDER, only the operator gives out passwords. So a newer one is the operator's. */
+static bool is_exempt(const struct accounts *accounts, const struct account *account)
+{
+    return account_has_password(account) &&
+           account->proof_number > accounts_operator(accounts)->rule_number;
+}
+
+enum chat_rejection accounts_shortfall(const struct accounts *accounts,
+                                       const struct account *account, enum sign_in_rule rule)
+{
+    if (rule == RULE_ANY || !account_has_password(account)) return CHAT_ACCEPTED;
+    if (rule == RULE_PROVIDER && (accounts_rule(accounts) != rule || !is_exempt(accounts, account)))
+        return CHAT_NEEDS_PROVIDER;
+    return unless(account->has_factor, CHAT_NEEDS_FACTOR);
+}
+
+bool accounts_may_set_password(const struct accounts *accounts, const struct account *account)
+{
+    if (accounts_rule(accounts) != RULE_PROVIDER) return true;
+    if (account == NULL || account_is_unfinished(account)) return false;
+    return account->is_locked
+               ? sender_id_equal(&account->reset_by, &accounts_operator(accounts)->id)
+               : is_exempt(accounts, account);
+}
+
 /* ---- the sender ---- */
 
 static enum chat_rejection judge_sender(const struct accounts *accounts,
@@ -108,6 +138,35 @@ static enum chat_rejection judge_proof(const struct judging *judging)
                   CHAT_PROOF_REPLACED);
 }
 
+/* A session that was planned before the factor was set has had no code. */
+static enum chat_rejection judge_session(const struct judging *judging)
+{
+    const struct account *account = judging->account;
+    uint64_t proof = judging->body.number;
+    if (!judging->is_own) return CHAT_FORBIDDEN;
+    if (account->is_locked && judging->body.credential.way == WAY_PASSWORD)
+        return CHAT_PROOF_REPLACED;
+    return unless(account->factor_number == 0
+                      ? proof == account->proof_number
+                      : proof >= account->proof_number && proof >= account->factor_number,
+                  CHAT_PROOF_REPLACED);
+}
+
+/* Not even an administrator ends another's factor, because a reset link would then be enough. */
+static enum chat_rejection judge_factor(const struct judging *judging)
+{
+    const struct account *account = judging->account;
+    enum event_kind kind = judging->command->kind;
+    if (kind == EVENT_FACTOR_ENDED)
+        return unless(judging->is_own || sender_id_equal(&judging->command->sender_id,
+                                                         &accounts_operator(judging->accounts)->id),
+                      CHAT_FORBIDDEN);
+    if (!judging->is_own || !account_has_password(account)) return CHAT_FORBIDDEN;
+    if (kind == EVENT_CODE_USED && account->factor_number == 0) return CHAT_PROOF_REPLACED;
+    if (kind == EVENT_CODE_USED && judging->body.step <= account->code_step) return CHAT_CODE_USED;
+    return judge_proof(judging);
+}
+
 static enum chat_rejection judge_invitation(const struct judging *judging)
 {
     size_t count = 0;
@@ -133,7 +192,15 @@ static enum chat_rejection judge_person(const struct judging *judging)
     switch ((int)kind) {
     case EVENT_LOGIN_SET: return unless(is_being_added(judging), CHAT_ACCOUNT_EXISTS);
     case EVENT_PASSWORD_SET:
+        return accounts_may_set_password(judging->accounts, account) ? judge_proof(judging)
+                                                                     : CHAT_NEEDS_PROVIDER;
     case EVENT_IDENTITY_LINKED: return judge_proof(judging);
+    case EVENT_FACTOR_SET:
+    case EVENT_FACTOR_ENDED:
+    case EVENT_CODE_USED: return judge_factor(judging);
+    case EVENT_PROVIDER_ALLOWED:
+    case EVENT_PROVIDER_REFUSED:
+        return unless(judging->is_own && account->has_identity, CHAT_FORBIDDEN);
     case EVENT_STATUS_SET:
     case EVENT_NOTIFICATIONS_SET:
     case EVENT_TOKEN_SET: return unless(judging->is_own, CHAT_FORBIDDEN);
@@ -142,13 +209,11 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_PUSH_ENDED:
         return unless(account_subscriber(account, judging->body.number) != NULL,
                       CHAT_NO_CREDENTIAL);
-    case EVENT_SESSION_BEGAN:
-        if (!judging->is_own) return CHAT_FORBIDDEN;
-        if (account->is_locked && judging->body.credential.way == WAY_PASSWORD)
-            return CHAT_PROOF_REPLACED;
-        return unless(judging->body.number == account->proof_number, CHAT_PROOF_REPLACED);
+    case EVENT_SESSION_BEGAN: return judge_session(judging);
     case EVENT_SESSION_RENEWED:
-        return unless(session != NULL && session->way == WAY_PASSWORD, CHAT_NO_CREDENTIAL);
+        if (session == NULL || session->way == WAY_PASSWORD)
+            return unless(session != NULL, CHAT_NO_CREDENTIAL);
+        return unless(judging->is_own && judging->command->format >= 4, CHAT_NO_CREDENTIAL);
     default: return CHAT_ACCEPTED;
     }
 }
@@ -179,7 +244,7 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_ACCOUNT_CREATED)
         return judging->body.role == ROLE_BOT ? judge_new_bot(judging) : judge_new_person(judging);
     if (account == NULL) return CHAT_NO_BOT; /* people are looked up before their commands */
-    if (kind == EVENT_TEAM_NAMED) return unless(account->role == ROLE_OPERATOR, CHAT_FORBIDDEN);
+    if (kind_has(kind, KIND_OF_TEAM)) return unless(account->role == ROLE_OPERATOR, CHAT_FORBIDDEN);
     if (account->role == ROLE_BOT) return judge_bot(judging);
     if (kind == EVENT_INVITATION_MADE) return judge_invitation(judging);
     if (kind == EVENT_PUSH_KEY_MADE) return judge_push_key(judging);
@@ -209,9 +274,7 @@ enum chat_rejection accounts_judge(const struct accounts *accounts, const struct
 
 struct slice accounts_team(const struct accounts *accounts, const char *fallback)
 {
-    struct sender_id id;
-    sender_id_of_api(&id, slice_of(OPERATOR_NAME));
-    const struct account *account = accounts_find(accounts, &id);
+    const struct account *account = accounts_operator(accounts);
     return slice_from(account != NULL && account->team[0] != '\0' ? account->team : fallback);
 }
 

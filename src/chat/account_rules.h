@@ -19,5 +19,13 @@ enum chat_rejection accounts_judge_name(const struct accounts *accounts, const s
 
 /* Is it the operator, or an active administrator? */
 bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id);
+enum sign_in_rule accounts_rule(const struct accounts *accounts);
+/* Returns CHAT_NEEDS_FACTOR or CHAT_NEEDS_PROVIDER if the account falls short of this rule, which
+ * need not be in force yet. A provider or a proxy meets every rule. */
+enum chat_rejection accounts_shortfall(const struct accounts *accounts,
+                                       const struct account *account, enum sign_in_rule rule);
+/* Under RULE_PROVIDER, that takes the operator's reset link, or a password from one. `account` may
+ * be NULL. */
+bool accounts_may_set_password(const struct accounts *accounts, const struct account *account);
 /* The name that an administrator has given the team, or else `fallback`. */
 struct slice accounts_team(const struct accounts *accounts, const char *fallback);

@@ -25,8 +25,8 @@ struct room_size {
 
 struct accounts {
     atomic_uint references;
-    bool is_enabled;
-    struct room_size *rooms; /* sorted by room; owned */
+    const struct account *of_operator; /* one of the entries, or NULL */
+    struct room_size *rooms;           /* sorted by room; owned */
     size_t rooms_count;
     size_t count, size;
     struct entry entries[]; /* sorted by id */
@@ -103,7 +103,7 @@ static struct accounts *make_writable(struct accounts *accounts)
     if (accounts != NULL && count < accounts->size && atomic_load(&accounts->references) == 1)
         return accounts;
     struct accounts *copy = accounts_new(count + count / 8 + 4);
-    copy->is_enabled = accounts_enabled(accounts);
+    copy->of_operator = accounts_operator(accounts);
     if (accounts != NULL && accounts->rooms_count > 0) {
         copy->rooms_count = accounts->rooms_count;
         copy->rooms = mem_copy(accounts->rooms, copy->rooms_count * sizeof *copy->rooms);
@@ -189,7 +189,7 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
     *entry = (struct entry){.id = account->id,
                             .account = bytes,
                             .is_active_bot = account->role == ROLE_BOT && account->is_active};
-    table->is_enabled |= account->role == ROLE_OPERATOR;
+    if (account->role == ROLE_OPERATOR) table->of_operator = account;
     if (account->role == ROLE_OPERATOR) entry->login_look = look_of(account_name(account));
     if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
     entry->login_look = look_of(slice_from(account->login));
@@ -258,9 +258,14 @@ struct accounts *accounts_of_list(struct slice list)
 
 /* ---- reading the table ---- */
 
+const struct account *accounts_operator(const struct accounts *accounts)
+{
+    return accounts == NULL ? NULL : accounts->of_operator;
+}
+
 bool accounts_enabled(const struct accounts *accounts)
 {
-    return accounts != NULL && accounts->is_enabled;
+    return accounts_operator(accounts) != NULL;
 }
 
 size_t accounts_count(const struct accounts *accounts)
@@ -465,8 +470,6 @@ struct author accounts_author(const struct accounts *accounts, const struct even
 
 const uint8_t *accounts_push_key(const struct accounts *accounts)
 {
-    struct sender_id id;
-    sender_id_of_api(&id, slice_of(OPERATOR_NAME));
-    const struct account *account = accounts_find(accounts, &id);
+    const struct account *account = accounts_operator(accounts);
     return account != NULL && account->has_push_key ? account->push_key : NULL;
 }

@@ -38,6 +38,7 @@ bool accounts_changed(struct id_list *ids, const struct accounts *before,
 
 /* ---- these return NULL if there is no such account ---- */
 
+const struct account *accounts_operator(const struct accounts *accounts);
 const struct account *accounts_find(const struct accounts *accounts, const struct sender_id *id);
 /* Finds a person, active or not. */
 const struct account *accounts_find_login(const struct accounts *accounts, struct slice login);

@@ -44,8 +44,8 @@ struct credential_ref credential_ref_of(const struct account *account,
     return ref;
 }
 
-bool directory_accepts(const struct directory *directory, const struct account *account,
-                       const struct credential *credential)
+static bool is_live(const struct directory *directory, const struct account *account,
+                    const struct credential *credential)
 {
     if (!account->is_active || credential->ends_ms <= directory->now_ms) return false;
     if (credential->kind == CREDENTIAL_TOKEN)
@@ -57,15 +57,37 @@ bool directory_accepts(const struct directory *directory, const struct account *
     return memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
 }
 
-const struct credential *directory_find(const struct directory *directory,
-                                        const struct credential_ref *ref,
-                                        const struct account **account)
+enum standing directory_standing(const struct directory *directory, const struct account *account,
+                                 const struct credential *credential)
+{
+    const struct accounts *accounts = directory->accounts;
+    if (!is_live(directory, account, credential)) return STANDING_ENDED;
+    if (credential->kind > CREDENTIAL_SESSION) return STANDING_VALID;
+    if (credential->way != WAY_PASSWORD &&
+        credential->ends_ms - credential->made_ms > SESSION_EXTERNAL_MS &&
+        credential->ends_ms - SESSION_MS + SESSION_EXTERNAL_MS <= directory->now_ms)
+        return STANDING_LAPSED;
+    return accounts_shortfall(accounts, account, accounts_rule(accounts)) == CHAT_ACCEPTED
+               ? STANDING_VALID
+               : STANDING_SHORT;
+}
+
+const struct credential *directory_find_in(const struct directory *directory,
+                                           const struct credential_ref *ref, enum standing standing,
+                                           const struct account **account)
 {
     const struct account *owner = *account = accounts_find(directory->accounts, &ref->account);
     for (size_t i = 0; owner != NULL && i < owner->credentials_count; i++) {
         const struct credential *credential = &owner->credentials[i];
         if (crypto_equal(credential->digest, ref->digest, sizeof ref->digest))
-            return directory_accepts(directory, owner, credential) ? credential : NULL;
+            return directory_standing(directory, owner, credential) == standing ? credential : NULL;
     }
     return NULL;
+}
+
+const struct credential *directory_find(const struct directory *directory,
+                                        const struct credential_ref *ref,
+                                        const struct account **account)
+{
+    return directory_find_in(directory, ref, STANDING_VALID, account);
 }

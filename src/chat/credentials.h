@@ -41,8 +41,27 @@ bool credential_token_read(struct credential_ref *ref, struct slice token);
 struct credential_ref credential_ref_of(const struct account *account,
                                         const struct credential *credential);
 
-bool directory_accepts(const struct directory *directory, const struct account *account,
-                       const struct credential *credential);
+enum standing {
+    STANDING_ENDED,
+    STANDING_LAPSED, /* a session reads nothing until the person is named again */
+    STANDING_SHORT,  /* a session or token reads nothing until the account meets the sign-in rule */
+    STANDING_VALID
+};
+
+enum standing directory_standing(const struct directory *directory, const struct account *account,
+                                 const struct credential *credential);
+
+static inline bool directory_accepts(const struct directory *directory,
+                                     const struct account *account,
+                                     const struct credential *credential)
+{
+    return directory_standing(directory, account, credential) == STANDING_VALID;
+}
+
+/* Like directory_find, for a credential with this standing. */
+const struct credential *directory_find_in(const struct directory *directory,
+                                           const struct credential_ref *ref, enum standing standing,
+                                           const struct account **account);
 /* Returns the credential if it is valid, or NULL. Sets `account` in both cases, perhaps to NULL. */
 const struct credential *directory_find(const struct directory *directory,
                                         const struct credential_ref *ref,

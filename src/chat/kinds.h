@@ -73,7 +73,8 @@ enum kind_flag {
     KIND_MEMBERSHIP = 1 << 7, /* changes memberships, which are part of accounts */
     KIND_CREDENTIAL = 1 << 8, /* makes a token, a session or a link */
     KIND_DELETION = 1 << 9,   /* deletions.h checks, judges and applies it */
-    KIND_CUT = 1 << 10        /* deletes a room's messages up to some point: deletions.h */
+    KIND_CUT = 1 << 10,       /* deletes a room's messages up to some point: deletions.h */
+    KIND_OF_TEAM = 1 << 11    /* holds for everybody, so the operator's account keeps it */
 };
 
 /* name, type, first data format, subject, author, the body's check in kinds.c, flags, and perhaps
@@ -146,8 +147,16 @@ enum kind_flag {
     X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                       \
     X(EVENT_THREAD_FOLLOWED, "thread_followed", 4, SUBJECT_MEMBERS, BY_MEMBER, check_yes_or_no,    \
       KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE)                                 \
-    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)                       \
-    X(EVENT_STATUS_SET, "status_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)
+    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL, KIND_OF_TEAM)            \
+    X(EVENT_STATUS_SET, "status_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)           \
+    X(EVENT_SIGN_IN_RULE_SET, "sign_in_rule_set", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL,              \
+      KIND_OF_TEAM)                                                                                \
+    X(EVENT_FACTOR_SET, "factor_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL,                          \
+      KIND_SECRET | KIND_ERASABLE)                                                                 \
+    X(EVENT_FACTOR_ENDED, "factor_ended", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                   \
+    X(EVENT_CODE_USED, "code_used", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                         \
+    X(EVENT_PROVIDER_ALLOWED, "provider_allowed", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
+    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

@@ -98,7 +98,12 @@
     X(CHAT_UPLOAD_GONE, 410, "upload_gone",                                                        \
       "A file was sent already, or was uploaded too long ago. Upload it again.")                   \
     X(CHAT_FILES_FULL, 507, "no_space", "There is no room for more files. Tell an administrator.") \
-    X(CHAT_PUSH_KEY_EXISTS, 409, "push_key_exists", "The cluster has a key for pushes already.")
+    X(CHAT_PUSH_KEY_EXISTS, 409, "push_key_exists", "The cluster has a key for pushes already.")   \
+    X(CHAT_CODE_USED, 401, "code_used", "That code was used already. Wait for the next one.")      \
+    X(CHAT_NEEDS_PROVIDER, 403, "needs_provider",                                                  \
+      "This chat requires single sign-on, so a password is not enough.")                           \
+    X(CHAT_NEEDS_FACTOR, 403, "needs_factor",                                                      \
+      "This chat requires a second factor. Sign in with a browser to set one up.")
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

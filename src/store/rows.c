@@ -484,12 +484,10 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
             rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
     }
     accounts_unref(all);
-    if (rv == 0 && erasures.login != 0) rv = erase(store, txn, erasures.login);
-    if (rv == 0 && erasures.name != 0) rv = erase(store, txn, erasures.name);
-    if (rv == 0 && erasures.picture != 0) rv = erase(store, txn, erasures.picture);
-    if (rv == 0 && erasures.proof != 0) rv = erase(store, txn, erasures.proof);
-    if (rv == 0 && erasures.status != 0) rv = erase(store, txn, erasures.status);
-    if (rv == 0 && erasures.choices != 0) rv = erase(store, txn, erasures.choices);
+    const uint64_t erased[] = {erasures.login,  erasures.name,    erasures.picture, erasures.proof,
+                               erasures.status, erasures.choices, erasures.factor};
+    for (size_t i = 0; rv == 0 && i < sizeof erased / sizeof *erased; i++)
+        if (erased[i] != 0) rv = erase(store, txn, erased[i]);
     if (erasures.needs_wipe && event->number > rows->last_erasure)
         rows->last_erasure = event->number;
     return rv;

@@ -162,7 +162,8 @@ static void has_same_accounts_without_secrets(const struct chat *chat, const str
     assert_int_equal(accounts_count(imported->accounts), accounts_count(chat->accounts));
     for (size_t i = 0; i < accounts_count(chat->accounts); i++) {
         struct account expected = *accounts_at(chat->accounts, i);
-        expected.has_push_key = false;
+        expected.has_push_key = expected.has_factor = false;
+        memset(expected.factor_seed, 0, sizeof expected.factor_seed);
         expected.credentials_count = 0;
         if (!expected.has_identity) memset(expected.proof, 0, sizeof expected.proof);
         assert_same_bytes(&expected, accounts_at(imported->accounts, i));
@@ -192,6 +193,7 @@ static bool is_replaced(const struct chat *chat, const struct event *event)
                catalog_find(chat->catalog, event->room)->state.title_number != event->number;
     case EVENT_NAME_SET: return account->name_number != event->number;
     case EVENT_PICTURE_SET: return account->picture_number != event->number;
+    case EVENT_FACTOR_SET: return account->factor_number != event->number;
     case EVENT_STATUS_SET: return account->status_number != event->number;
     case EVENT_NOTIFICATIONS_SET:
         return event->version >= 4 && account->choices_number != event->number;
@@ -276,6 +278,111 @@ static void the_name_of_the_team_is_kept_beside_the_push_key(void **state)
     assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Leaf & Co"));
     must_act(fixture, KARI, EVENT_TEAM_NAMED, OPERATOR, "");
     assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Live Tea"));
+}
+
+static const struct account *ola(const struct fixture *fixture)
+{
+    return account_of_person(&fixture->chat, OLA);
+}
+
+static uint64_t enrol(struct fixture *fixture, unsigned step)
+{
+    return must_act(fixture, OLA, EVENT_FACTOR_SET, OLA,
+                    body_of("%" PRIu64 " %u %040u", ola(fixture)->proof_number, step, step));
+}
+
+static enum chat_rejection begin_session(struct fixture *fixture, const char *way, uint64_t proof)
+{
+    return act(fixture, OLA, EVENT_SESSION_BEGAN, OLA, session_body(fixture, way, proof, "Safari"));
+}
+
+static enum standing standing_after(const struct fixture *fixture, int64_t ms)
+{
+    struct directory directory = directory_of(&fixture->chat);
+    const struct credential *session = account_first(ola(fixture), CREDENTIAL_SESSION);
+    directory.now_ms = team_ms + ms;
+    return session == NULL ? STANDING_ENDED : directory_standing(&directory, ola(fixture), session);
+}
+
+static void a_code_works_once_and_an_old_seed_is_erased(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = 4;
+    uint64_t password = ola(fixture)->proof_number;
+    sign_in(fixture, OLA, "Safari");
+    enrol(fixture, 5);
+    assert_int_equal(standing_after(fixture, 0), STANDING_ENDED);
+    assert_int_equal(begin_session(fixture, "password", password), CHAT_PROOF_REPLACED);
+    assert_int_equal(act(fixture, OLA, EVENT_CODE_USED, OLA, body_of("%" PRIu64 " 5", password)),
+                     CHAT_CODE_USED);
+    uint64_t code =
+        must_act(fixture, OLA, EVENT_CODE_USED, OLA, body_of("%" PRIu64 " 6", password));
+    assert_int_equal(act(fixture, OLA, EVENT_CODE_USED, OLA, body_of("%" PRIu64 " 6", password)),
+                     CHAT_CODE_USED);
+    assert_int_equal(begin_session(fixture, "password", code), CHAT_ACCEPTED);
+    assert_int_equal(act(fixture, KARI, EVENT_FACTOR_ENDED, OLA, ""), CHAT_FORBIDDEN);
+    must_act(fixture, OPERATOR, EVENT_FACTOR_ENDED, OLA, "");
+    assert_int_equal(begin_session(fixture, "password", password), CHAT_ACCEPTED);
+    enrol(fixture, 7);
+    must_act(fixture, OLA, EVENT_CODE_USED, OLA, body_of("%" PRIu64 " 8", password));
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_accounts);
+    check_copies(fixture);
+}
+
+static void under_the_provider_rule_only_the_operator_gives_a_password(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = 4;
+    assert_int_equal(begin_session(fixture, "password", enrol(fixture, 1)), CHAT_ACCEPTED);
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
+    assert_int_equal(standing_after(fixture, 0), STANDING_VALID);
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "provider");
+    assert_int_equal(standing_after(fixture, 0), STANDING_SHORT);
+    assert_int_equal(act(fixture, OLA, EVENT_PASSWORD_SET, OLA,
+                         body_of("%" PRIu64 " hash", ola(fixture)->proof_number)),
+                     CHAT_NEEDS_PROVIDER);
+    uint64_t link = must_act(fixture, KARI, EVENT_RESET_LINK_MADE, OLA,
+                             reset_body(fixture, team_ms + DAY_IN_MS));
+    assert_int_equal(act(fixture, OLA, EVENT_PASSWORD_SET, OLA, body_of("%" PRIu64 " hash", link)),
+                     CHAT_NEEDS_PROVIDER);
+    link = must_act(fixture, OPERATOR, EVENT_RESET_LINK_MADE, OLA,
+                    reset_body(fixture, team_ms + DAY_IN_MS));
+    must_act(fixture, OLA, EVENT_PASSWORD_SET, OLA, body_of("%" PRIu64 " hash", link));
+    sign_in(fixture, OLA, "Safari");
+    assert_int_equal(standing_after(fixture, 0), STANDING_VALID);
+    must_act(fixture, OPERATOR, EVENT_FACTOR_ENDED, OLA, "");
+    assert_int_equal(standing_after(fixture, 0), STANDING_SHORT);
+}
+
+static void a_providers_session_lapses_until_it_is_renewed_or_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    uint64_t identity = must_act(fixture, OLA, EVENT_IDENTITY_LINKED, OLA,
+                                 body_of("%" PRIu64 " identity", ola(fixture)->proof_number));
+    assert_int_equal(begin_session(fixture, "provider", identity), CHAT_ACCEPTED);
+    assert_int_equal(standing_after(fixture, DAY_IN_MS), STANDING_ENDED);
+    team_format = 4;
+    team_ms += 2 * DAY_IN_MS;
+    assert_int_equal(begin_session(fixture, "provider", identity), CHAT_ACCEPTED);
+    uint64_t session = fixture->count;
+    assert_int_equal(standing_after(fixture, DAY_IN_MS - 1), STANDING_VALID);
+    assert_int_equal(standing_after(fixture, DAY_IN_MS), STANDING_LAPSED);
+    assert_int_equal(standing_after(fixture, SESSION_MS), STANDING_ENDED);
+    team_ms += 3 * DAY_IN_MS;
+    must_act(fixture, OLA, EVENT_SESSION_RENEWED, OLA, body_of("%" PRIu64, session));
+    assert_int_equal(standing_after(fixture, DAY_IN_MS - 1), STANDING_VALID);
+    assert_int_equal(standing_after(fixture, DAY_IN_MS), STANDING_LAPSED);
+    must_act(fixture, OLA, EVENT_PROVIDER_ALLOWED, OLA, "");
+    must_act(fixture, OLA, EVENT_PROVIDER_REFUSED, OLA, "");
+    assert_int_equal(standing_after(fixture, 0), STANDING_ENDED);
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_accounts);
+    check_copies(fixture);
 }
 
 static void time_zones_are_erased_from_format_4_on(void **state)
@@ -544,6 +651,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(erased_bodies_change_no_account),
+        STORE_TEST(a_code_works_once_and_an_old_seed_is_erased),
+        STORE_TEST(under_the_provider_rule_only_the_operator_gives_a_password),
+        STORE_TEST(a_providers_session_lapses_until_it_is_renewed_or_refused),
         STORE_TEST(time_zones_are_erased_from_format_4_on),
         STORE_TEST(the_name_of_the_team_is_kept_beside_the_push_key),
         cmocka_unit_test(the_stored_form_has_every_member),

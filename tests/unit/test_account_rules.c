@@ -85,6 +85,9 @@ static const char *good_body(const struct fixture *fixture, enum event_kind kind
     case EVENT_SESSION_RENEWED:
     case EVENT_PUSH_ENDED:
     case EVENT_CREDENTIAL_ENDED: return naming(session);
+    case EVENT_SIGN_IN_RULE_SET: return "provider";
+    case EVENT_FACTOR_SET: return body_of("%" PRIu64 " 1 %040d", proof_of(fixture, subject), 1);
+    case EVENT_CODE_USED: return body_of("%" PRIu64 " 2", proof_of(fixture, subject));
     case EVENT_NOTIFICATIONS_SET: return "0 0 show UTC";
     case EVENT_PUSH_KEY_MADE: return body_of("%064d", 1);
     case EVENT_PUSH_SUBSCRIBED: return subscription_body(session);

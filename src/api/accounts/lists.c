@@ -247,6 +247,7 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
         [EVENT_PICTURE_SET] = {"removed the picture of ", ""},
         [EVENT_PUSH_KEY_MADE] = {"made the key for push notifications", NULL},
         [EVENT_TEAM_NAMED] = {"changed the team's name", NULL},
+        [EVENT_SIGN_IN_RULE_SET] = {"changed the rule for signing in", NULL},
         [EVENT_ROLE_SET] = {"made ", " a member"},
         [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
         [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},

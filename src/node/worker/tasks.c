@@ -194,7 +194,7 @@ static void send_next(void *owner)
         submission.command.account = task->account;
         submission.command.text = buf_slice(&text);
     }
-    if (step->kind == EVENT_TEAM_NAMED)
+    if (kind_has(step->kind, KIND_OF_TEAM))
         sender_id_of_api(&submission.command.account, slice_of(OPERATOR_NAME));
     submit(run->thread, &task->actor, NULL, &submission);
 }
