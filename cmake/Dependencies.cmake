@@ -73,6 +73,11 @@ else()
 endif()
 target_include_directories(livetea_llhttp SYSTEM INTERFACE ${LLHTTP_INCLUDE})
 
+find_library(ZOPFLI zopfli)
+if(NOT ZOPFLI)
+    message(FATAL_ERROR "Building Live Tea needs libzopfli. ${LIVETEA_SETUP}")
+endif()
+
 find_program(ESBUILD esbuild)
 if(NOT ESBUILD)
     message(FATAL_ERROR "Building Live Tea needs esbuild. ${LIVETEA_SETUP}")

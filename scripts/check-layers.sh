@@ -50,7 +50,8 @@ cjose/*         src/auth/id_token.c
 ini.h           src/config/load_file.c
 raft.h          cluster/*
 raft/*          cluster/*
-zlib.h          src/tools/embed.c src/tools/icon.c src/web/gzip.c
+zopfli/*        src/tools/embed.c
+zlib.h          src/tools/icon.c src/web/gzip.c
 brotli/*        src/tools/embed.c
 uv.h            src/base/* src/web/* cluster/* src/config/* src/offline/* src/node/* src/auth/* src/api/* src/app/*
 uthash.h        src/base/hash_table.h tests/*

@@ -1,6 +1,6 @@
 # Programs that run during the build. They link no library of the product except base.
 add_executable(livetea_embed embed.c)
-target_link_libraries(livetea_embed PRIVATE livetea_compiler livetea_base PkgConfig::ZLIB PkgConfig::BROTLI)
+target_link_libraries(livetea_embed PRIVATE livetea_compiler livetea_base ${ZOPFLI} PkgConfig::BROTLI)
 add_executable(livetea_icon icon.c)
 target_link_libraries(livetea_icon PRIVATE livetea_compiler PkgConfig::ZLIB m)
 add_executable(livetea_emoji emoji.c)

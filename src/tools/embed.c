@@ -12,12 +12,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <zlib.h>
+#include <zopfli/zopfli.h>
 
 #include "base/crypto.h"
 #include "base/file.h"
 
-enum { HASH_DIGITS = 16, FILE_MAX = 16 * 1024 * 1024, GZIP_WINDOW = 15 + 16, COLUMNS = 24 };
+enum { HASH_DIGITS = 16, FILE_MAX = 16 * 1024 * 1024, COLUMNS = 24 };
 
 static void die(const char *what, const char *which)
 {
@@ -27,19 +27,15 @@ static void die(const char *what, const char *which)
 
 static void gzip(struct buf *out, const struct buf *plain)
 {
-    z_stream stream = {.next_in = (Bytef *)plain->at, .avail_in = (uInt)plain->len};
-    gz_header header = {.os = 255};
-
-    if (deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, GZIP_WINDOW, 9, Z_DEFAULT_STRATEGY) !=
-        Z_OK) {
-        die("cannot start", "zlib");
-    }
-    (void)deflateSetHeader(&stream, &header);
-    stream.avail_out = (uInt)deflateBound(&stream, (uLong)plain->len) + 64;
-    stream.next_out = (Bytef *)buf_extend(out, stream.avail_out);
-    if (deflate(&stream, Z_FINISH) != Z_STREAM_END) die("cannot compress", "zlib");
-    buf_truncate(out, (size_t)stream.total_out);
-    (void)deflateEnd(&stream);
+    ZopfliOptions options;
+    unsigned char *packed = NULL;
+    size_t len = 0;
+    ZopfliInitOptions(&options);
+    options.numiterations = 1; /* keeps the build fast */
+    ZopfliCompress(&options, ZOPFLI_FORMAT_GZIP, (const unsigned char *)plain->at, plain->len,
+                   &packed, &len);
+    buf_append(out, packed, len);
+    free(packed);
 }
 
 static void brotli(struct buf *out, const struct buf *plain)
