@@ -993,6 +993,10 @@ paths:
       tags: [Accounts]
       operationId: signIn
       summary: Sign in with a password
+      description: |
+        With a second factor, the errors are 401 `needs_code`, `wrong_code` and `code_used`. A person
+        who falls short of the sign-in rule gets 403 `needs_factor` or `needs_provider`, here and
+        wherever they send a token.
       security: [{}]
       requestBody:
         content:
@@ -1000,7 +1004,10 @@ paths:
             schema:
               type: object
               required: [login, password]
-              properties: {login: {type: string}, password: {type: string}}
+              properties:
+                login: {type: string}
+                password: {type: string}
+                code: {type: string, description: 'Six digits from the authenticator app, if the person has one'}
       responses: &secret
         '201':
           description: Its `token` or `url` is shown only now
@@ -1325,7 +1332,39 @@ paths:
                 unclaimed: {type: boolean}
                 replace: {type: boolean, description: 'With `unclaimed`: replaces a link that still works'}
                 expires_in: {type: integer, description: 'With `unclaimed`: seconds; by default 14 days, at most 90'}
+                factor: {type: boolean, description: "Also removes the second factor. Needs the cluster's secret"}
       responses: *secret
+  /api/sign-in-rule:
+    get:
+      tags: [Accounts]
+      operationId: getSignInRule
+      summary: What signing in requires, and who falls short of it
+      security: *managers
+      responses: &signInRule
+        '200':
+          description: The rule that is in force
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rule, summary]
+                properties:
+                  rule: &ruleName {type: string, enum: [any, second-factor, provider]}
+                  summary: {type: string, description: For people. After a POST it is about the new rule}
+                  done: {type: boolean, description: Only after a POST}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      tags: [Accounts]
+      operationId: setSignInRule
+      summary: Set that rule
+      description: Without `confirm`, it only says whom the rule would affect. Needs data format 4.
+      security: *managers
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [rule], properties: {rule: *ruleName, confirm: {type: boolean}}}
+      responses: *signInRule
   /api/retention:
     get:
       tags: [Deleting]
@@ -1525,6 +1564,12 @@ paths:
       tags: [Account pages]
       summary: The redirect URI for OpenID Connect
       responses: *door
+  /-/security:
+    get:
+      tags: [Account pages]
+      summary: Your second factor, or what else the sign-in rule asks of you
+      responses: *door
+    post: {tags: [Account pages], summary: Set it up or turn it off, responses: *door}
   /-/settings:
     get:
       tags: [Account pages]
@@ -2035,6 +2080,7 @@ components:
         role: &role {type: string, enum: [member, admin]}
         active: {type: boolean}
         unclaimed: {type: boolean, description: 'Imported, and has never signed in. Absent otherwise'}
+        second_factor: {type: boolean, description: Absent without one}
         signs_in_by: {type: string, enum: [password, provider, proxy]}
         created_at: *time
         picture: {type: string, description: The path of their picture}

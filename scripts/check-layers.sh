@@ -41,12 +41,13 @@ lmdb.h          src/store/event_store_internal.h src/store/fault.*
 msgpack.h       src/chat/packing.h
 msgpack/*       src/chat/packing.h
 jansson.h       src/base/json.*
-openssl/*       src/base/crypto.* src/client/requester.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c
+openssl/*       src/base/crypto.* src/client/requester.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c src/actions/codes.c
 utf8proc.h      src/base/text.c src/base/fold.c
 curl/*          src/client/easy.h
 zip.h           src/import/export.c
 sodium.h        src/auth/password.c
 cjose/*         src/auth/id_token.c
+qrencode.h      src/site/security.c
 ini.h           src/config/load_file.c
 raft.h          cluster/*
 raft/*          cluster/*

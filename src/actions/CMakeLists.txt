@@ -1,3 +1,6 @@
 livetea_layer(actions
-    SOURCES deleting.c entering.c following.c managing.c notifications.c own.c room_actions.c task.c
-    BELOW config push store chat base)
+    SOURCES
+        codes.c deleting.c entering.c following.c managing.c notifications.c own.c room_actions.c
+        sign_in_rule.c task.c
+    BELOW config push store chat base
+    USES PkgConfig::CRYPTO)

@@ -8,6 +8,9 @@ extern const struct action action_sign_in, action_join, action_reset, action_let
 extern const struct action action_rename, action_set_status, action_change_password,
     action_check_password, action_end_session, action_make_token, action_end_token,
     action_set_picture, action_drop_picture;
+/* sign_in_rule.c: the rule, and a person's second factor. Without the field "confirm",
+ * action_require only says whom it affects. */
+extern const struct action action_require, action_show_rule, action_set_factor, action_end_factor;
 /* notifications.c */
 extern const struct action action_set_notifications, action_prepare_push, action_subscribe,
     action_unsubscribe, action_test_push;
@@ -43,6 +46,9 @@ bool visitor_may_be_adopted(const struct accounts *accounts, const struct princi
 /* Appends sentences about the rooms that have their own retention time, each after a blank. Names
  * only public rooms. */
 void deleting_add_exceptions(struct buf *out, const struct catalog *catalog);
+
+/* Appends sentences about what the rule requires, and who falls short of it. */
+void rule_add_summary(struct buf *out, const struct accounts *accounts, enum sign_in_rule rule);
 
 /* ---- shared by the actions; each fails the task if it returns false ---- */
 

@@ -173,6 +173,11 @@ static void plan_sign_in(struct task *task)
     const struct account *account = task_find_login(task, task_field(task, "login"));
     if (account != NULL) act_as(task, &account->id);
     task_check_password(task, account);
+    task_check_code(task, account);
+    /* A browser gets a session all the same, for the page that helps it to meet the rule. */
+    if (account != NULL && account->is_active && !task->is_from_page)
+        task->shortfall = accounts_shortfall(task->tables.accounts, account,
+                                             accounts_rule(task->tables.accounts));
     task_add_session(task, WAY_PASSWORD);
 }
 
@@ -195,6 +200,7 @@ static void plan_reset(struct task *task)
     act_as(task, &account->id);
     task->proof = link->number;
     memcpy(task->login, account->login, sizeof task->login);
+    task_check_code(task, account);
     if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
 }
 
@@ -315,21 +321,23 @@ static void plan_let_in(struct task *task)
     if (is_planned) task_add_session(task, outsider->way);
 }
 
-const struct action action_sign_in = {.access = ACTION_GUEST,
-                                      .fields = FIELDS({.name = "login"}, {.name = "password"}),
-                                      .needs_accounts = true,
-                                      .has_password = true,
-                                      .plan = plan_sign_in};
+const struct action action_sign_in = {
+    .access = ACTION_GUEST,
+    .fields = FIELDS({.name = "login"}, {.name = "password"}, {.name = "code"}),
+    .needs_accounts = true,
+    .has_password = true,
+    .plan = plan_sign_in};
 const struct action action_join = {.access = ACTION_GUEST,
                                    .fields =
                                        FIELDS({.name = "link"}, {.name = "login"}, {.name = "name"},
                                               {.name = "new_password"}, {.name = "keep"}),
                                    .has_password = true,
                                    .plan = plan_join};
-const struct action action_reset = {.access = ACTION_GUEST,
-                                    .fields = FIELDS({.name = "link"}, {.name = "new_password"}),
-                                    .has_password = true,
-                                    .plan = plan_reset};
+const struct action action_reset = {
+    .access = ACTION_GUEST,
+    .fields = FIELDS({.name = "link"}, {.name = "new_password"}, {.name = "code"}),
+    .has_password = true,
+    .plan = plan_reset};
 const struct action action_let_in = {.access = ACTION_GUEST,
                                      .fields = FIELDS({.name = "link"}, {.name = "keep"}),
                                      .plan = plan_let_in};

@@ -1,7 +1,9 @@
 #include "actions/task.h"
 
+#include "actions/codes.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/account_rules.h"
 #include "config/config.h"
 
 /* ---- entry points ---- */
@@ -114,6 +116,7 @@ bool task_reject(struct task *task, enum chat_rejection rejection)
     *outcome = outcome_rejected(rejection);
     if (rejection == CHAT_LOGIN_INVALID || rejection == CHAT_LOGIN_TAKEN) outcome->field = "login";
     if (rejection == CHAT_NAME_INVALID || rejection == CHAT_NAME_IMITATES) outcome->field = "name";
+    if (rejection == CHAT_CODE_USED) outcome->field = "code";
     if (rejection == CHAT_NO_LEADER)
         errmsg_set(&outcome->message,
                    "Too few nodes of the cluster can be reached. Try again in a moment.");
@@ -158,6 +161,9 @@ bool task_add_password(struct task *task, const char *field)
 {
     struct slice password = task_field(task, field);
     size_t count = text_code_points(password);
+    const struct accounts *accounts = task->tables.accounts;
+    if (!accounts_may_set_password(accounts, accounts_find(accounts, &task->account)))
+        return task_reject(task, CHAT_NEEDS_PROVIDER);
     if (count < PASSWORD_CODE_POINTS_MIN || count > PASSWORD_CODE_POINTS_MAX)
         return task_fail(task, 422, "invalid_password", field,
                          "A password has 8 to 256 characters. A few words make a good one.");
@@ -175,4 +181,14 @@ void task_check_password(struct task *task, const struct account *account)
     if (account == NULL || !account_has_password(account) || account->is_locked) return;
     memcpy(task->old_hash, account->proof, sizeof task->old_hash);
     task->proof = account->proof_number;
+}
+
+void task_check_code(struct task *task, const struct account *account)
+{
+    if (account == NULL || !account->has_factor) return;
+    uint64_t step =
+        code_step_of(account->factor_seed, task_field(task, "code"), task->tables.directory.now_ms);
+    task->factor = account->factor_number;
+    task->has_right_code = step != 0;
+    task_add(task, EVENT_CODE_USED)->body.step = step;
 }

@@ -98,6 +98,7 @@ struct task {
     struct sender_id visitor;    /* the browser's own id */
     struct principal guest;      /* who the browser is without an account */
     struct outsider outsider;
+    bool is_from_page; /* a person has posted a form; false for the API */
 
     /* ---- the result ---- */
     struct outcome outcome;       /* its number is that of the last command; 0 = there was none */
@@ -106,9 +107,9 @@ struct task {
     struct buf token;             /* its token */
     uint64_t proof;               /* number of the password, identity or link that was checked */
     struct tally tally;           /* of a deletion */
-    struct slice summary;         /* of a deletion: what it does, in sentences */
+    struct slice summary;         /* of a deletion or a rule: what it does, in sentences */
     struct event first;           /* of the thread that it is about; only the head, and its room */
-    bool is_unconfirmed;          /* the deletion was only counted */
+    bool is_unconfirmed;          /* the task only has its summary, and sent nothing */
 
     /* ---- for plans ---- */
     struct task_tables tables;
@@ -126,6 +127,9 @@ struct task {
     bool must_check; /* the field "password" must match old_hash */
     char old_hash[PASSWORD_HASH_MAX + 1];
     struct slice new_password;
+    uint64_t factor; /* number of the second factor that the field "code" must match; 0 = none */
+    bool has_right_code;
+    enum chat_rejection shortfall; /* fails the task, but only after the password and the code */
     uint8_t secret[CREDENTIAL_SECRET_SIZE]; /* of the credential */
 };
 
@@ -174,3 +178,7 @@ void task_add_session(struct task *task, enum sign_in_way way);
 bool task_add_password(struct task *task, const char *field);
 /* The steps run only if the field "password" is this account's. NULL: it is never right. */
 void task_check_password(struct task *task, const struct account *account);
+/* If the account has a second factor, the steps run only if the field "code" is right and unused.
+ * Call it before adding steps. task->proof must be the account's password or reset link, and the
+ * task must come from an HTTP request. `account` may be NULL. */
+void task_check_code(struct task *task, const struct account *account);

@@ -87,6 +87,7 @@
     X(ROUTE_JOIN, "/-/join/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)       \
     X(ROUTE_RESET, "/-/reset/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)     \
     X(ROUTE_OIDC, "/-/oidc", ROUTE_READS, FOR_GUESTS, handle_oidc)                                \
+    X(ROUTE_SECURITY, "/-/security", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_security)     \
     X(ROUTE_SETTINGS, "/-/settings", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_settings)   \
     X(ROUTE_ADMIN, "/-/admin", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_admin)            \
     X(ROUTE_BROWSE, "/-/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_browse)          \
@@ -125,6 +126,8 @@
       reply_deletion)                                                                             \
     X(ROUTE_DIRECT, "/api/direct", ROUTE_WRITES, FOR_API, action_open_direct, reply_room)         \
     X(ROUTE_SIGN_IN, "/api/sessions", ROUTE_WRITES, FOR_ALL, action_sign_in, reply_account)       \
+    X(ROUTE_RULE, "/api/sign-in-rule", ROUTE_READS, FOR_ACCOUNTS, action_show_rule, reply_rule)   \
+    X(ROUTE_REQUIRE, "/api/sign-in-rule", ROUTE_WRITES, FOR_ACCOUNTS, action_require, reply_rule) \
     X(ROUTE_END_SESSION, "/api/sessions/:id", ROUTE_DELETES, FOR_ACCOUNTS, action_end_session,    \
       reply_account)                                                                              \
     X(ROUTE_RENAME, "/api/me", ROUTE_PATCHES, FOR_ACCOUNTS, action_rename, reply_account)         \

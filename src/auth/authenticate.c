@@ -4,7 +4,9 @@
 #include "auth/nonces.h"
 #include "auth/proxy_login.h"
 #include "base/clock.h"
+#include "chat/account_rules.h"
 #include "chat/file_tokens.h"
+#include "chat/outcome.h"
 #include "config/admin.h"
 
 static bool fail(struct auth_error *error, enum auth_problem problem, int status, const char *code,
@@ -162,6 +164,17 @@ static const struct credential *find_account(const struct auth_request *request,
     return credential;
 }
 
+/* Explains why a token fails if it only falls short of the sign-in rule. Returns false. */
+static bool explain_rule(const struct directory *directory, const struct credential_ref *ref,
+                         struct auth_error *error)
+{
+    const struct account *account;
+    if (directory_find_in(directory, ref, STANDING_SHORT, &account) == NULL) return false;
+    struct outcome outcome = outcome_rejected(
+        accounts_shortfall(directory->accounts, account, accounts_rule(directory->accounts)));
+    return fail(error, AUTH_OTHER, outcome.status, outcome.code, outcome.message.text);
+}
+
 /* A revoked token is an error on every route. */
 static bool check_bearer(const struct auth *auth, const struct auth_request *request,
                          struct caller *caller, struct auth_error *error)
@@ -174,7 +187,7 @@ static bool check_bearer(const struct auth *auth, const struct auth_request *req
     if (!is_ours && !request->skipped_login) return true;
     if (credential_token_read(&ref, token)) {
         caller->has_token = find_account(request, &ref, caller, error) != NULL;
-        return caller->has_token;
+        return caller->has_token || explain_rule(&request->directory, &ref, error);
     }
     error->problem = AUTH_UNKNOWN_TOKEN;
     if (!find_bot(request, token, caller)) return false;

@@ -11,12 +11,14 @@ void guesses_init(struct guesses *guesses)
     rate_init(&guesses->rates[GUESS_PAIR], 10, 5 * MINUTE_MS);
     rate_init(&guesses->rates[GUESS_LOGIN], 30, 15 * MINUTE_MS);
     rate_init(&guesses->rates[GUESS_LAST_TRIES], 2, 15 * MINUTE_MS);
+    rate_init(&guesses->codes, 10, 150 * MINUTE_MS);
 }
 
 void guesses_close(struct guesses *guesses)
 {
     for (size_t i = 0; i < GUESS_LIMITS; i++)
         rate_close(&guesses->rates[i]);
+    rate_close(&guesses->codes);
     uv_mutex_destroy(&guesses->mutex);
 }
 
@@ -70,4 +72,15 @@ void guesses_refund(struct guesses *guesses, struct guess *guess)
         guess->is_counted[i] = false;
     }
     uv_mutex_unlock(&guesses->mutex);
+}
+
+uint32_t guesses_count_code(struct guesses *guesses, uint64_t factor, bool is_right,
+                            uint64_t now_ms)
+{
+    struct sender_id key = key_of(slice_of(""), slice_make(&factor, sizeof factor));
+    uv_mutex_lock(&guesses->mutex);
+    uint32_t wait_ms = is_right ? rate_wait(&guesses->codes, &key, now_ms, false)
+                                : rate_take(&guesses->codes, &key, now_ms);
+    uv_mutex_unlock(&guesses->mutex);
+    return wait_ms;
 }

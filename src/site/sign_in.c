@@ -11,10 +11,10 @@ struct sign_in_page {
     struct slice action;       /* of the forms; empty: the page's own URL */
     struct slice outside_name; /* "with Example ID", "as kari"; empty: only passwords */
     struct slice visitor;      /* the name that this browser had in the open cluster */
-    struct slice login, name, password;
+    struct slice login, name, password, code;
     bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
-    bool joins_as_admin;
-    bool at_login, at_name, at_password; /* the field that has the focus */
+    bool joins_as_admin, joins_by_password, asks_code;
+    bool at_login, at_name, at_password, at_code; /* the field that has the focus */
 };
 
 struct sign_in_shared;
@@ -47,8 +47,9 @@ static void offer_outside(struct form_page *page, struct sign_in_page *view)
         buf_printf(&page->text, "with %.*s", (int)view->f.provider.len, view->f.provider.at);
     view->outside_name = form_page_keep(page);
     view->outside_keeps = !by_proxy && view->visitor.len > 0;
-    view->has_both = view->outside_name.len > 0;
-    view->outside_class = "quiet";
+    view->has_both =
+        view->outside_name.len > 0 && (view->signs_in || view->joins_by_password || view->resets);
+    if (accounts_rule(page->ctx->accounts) != RULE_PROVIDER) view->outside_class = "quiet";
 }
 
 /* A password that was not the problem is sent back, so that nothing typed is lost. */
@@ -66,8 +67,15 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
     view->signs_in = true;
     view->login = form_page_typed(page, &action_sign_in, "login");
     view->password = typed_password(page, &action_sign_in, "password");
-    view->at_password = view->login.len > 0;
-    view->at_login = !view->at_password;
+    view->code = typed_password(page, &action_sign_in, "code");
+    view->at_code = form_page_blames(page, &action_sign_in, "code");
+    view->asks_code = view->at_code || view->code.len > 0;
+    view->at_login = view->login.len == 0;
+    view->at_password = !view->at_login && !view->at_code;
+    if (view->at_code && task_field(page->task, "code").len == 0) { /* the form had no such field */
+        view->f.error = slice_of("");
+        page->status = 200;
+    }
     if (page->ctx->route == ROUTE_OIDC) {
         site_add_sign_in_path(&page->text, page->back);
         view->action = form_page_keep(page);
@@ -91,6 +99,7 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
     if (account_is_person(inviter)) view->inviter = account_name(inviter);
     view->joins_as_admin = role == ROLE_ADMIN;
     view->joins = true;
+    view->joins_by_password = accounts_may_set_password(ctx->accounts, NULL);
     if (visitor_may_be_adopted(ctx->accounts, &ctx->caller.cookie.session.principal))
         view->visitor = session_name(&ctx->caller.cookie.session);
     view->keeps = page->task == NULL || task_field(page->task, "keep").len > 0;
@@ -112,7 +121,21 @@ static void fill_welcome(struct form_page *page, struct sign_in_page *view,
     buf_printf(&page->text, "This link is for %.*s. Your rooms and messages are here already.",
                (int)name.len, name.at);
     view->intro = form_page_keep(page);
-    offer_outside(page, view);
+}
+
+static void fill_reset(struct form_page *page, struct sign_in_page *view,
+                       const struct account *account)
+{
+    view->resets = accounts_may_set_password(page->ctx->accounts, account);
+    view->heading = view->resets ? "Choose a new password" : "Sign in again";
+    view->password_label = "New password";
+    view->login = slice_from(account->login);
+    view->password = form_page_typed(page, &action_reset, "new_password");
+    view->asks_code = account->has_factor;
+    view->at_code = form_page_blames(page, &action_reset, "code");
+    view->at_password = !view->at_code;
+    if (account_is_unclaimed(account)) fill_welcome(page, view, account);
+    if (account_is_unclaimed(account) || !view->resets) offer_outside(page, view);
 }
 
 static void fill_link(struct form_page *page, struct sign_in_page *view)
@@ -123,12 +146,7 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
     const struct credential *link = link_find(
         &directory, page->link, is_reset ? CREDENTIAL_RESET_LINK : CREDENTIAL_INVITATION, &account);
     if (link != NULL && is_reset) {
-        view->heading = "Choose a new password";
-        view->password_label = "New password";
-        view->resets = true;
-        view->login = slice_from(account->login);
-        view->password = form_page_typed(page, &action_reset, "new_password");
-        if (account_is_unclaimed(account)) fill_welcome(page, view, account);
+        fill_reset(page, view, account);
     } else if (link != NULL &&
                (link->uses_left > 0 ||
                 link_begun(directory.accounts, &page->ctx->caller.cookie.visitor, link) != NULL)) {
@@ -155,6 +173,10 @@ void sign_in_show(struct form_page *page)
         fill_sign_in(page, &view);
     if (page->status != 410 && !slice_equal(view.f.error, view.f.needs_tls))
         view.warning = view.f.needs_tls;
+    if (page->status != 410 && !view.signs_in && !view.joins_by_password && !view.resets)
+        view.warning = view.outside_name.len > 0
+                           ? slice_of("")
+                           : slice_from(chat_rejection_message(CHAT_NEEDS_PROVIDER));
     form_page_render(page, &render);
     sign_in_render(&render, &view, NULL);
     form_page_respond(page, view.heading);
@@ -173,6 +195,7 @@ static void post(struct form_page *page)
     };
     struct task *task = form_page_read(page);
     if (task == NULL) return;
+    task->is_from_page = true;
     bool is_outside = slice_is(task_field(task, "do"), "let-in");
     if (!is_outside || task->outcome.status != 0 ||
         (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider))) {
@@ -205,11 +228,14 @@ static void get_link(struct form_page *page)
 static void get_sign_in(struct form_page *page)
 {
     struct outsider named;
-    if (page->ctx->caller.principal.kind == PRINCIPAL_ACCOUNT &&
-        !params_has(&page->query, "password")) {
+    bool wants_form = params_has(&page->query, "password");
+    if (page->ctx->caller.principal.kind == PRINCIPAL_ACCOUNT && !wants_form) {
         form_page_redirect(page, page->back);
-    } else if (params_has(&page->query, "password") || params_has(&page->query, "done") ||
-               !read_proxy(page, &named)) {
+    } else if (site_short_account(page->ctx) != NULL && !wants_form) {
+        buf_add(&page->text, slice_of("/-/security?back="));
+        text_escape_url(&page->text, page->back);
+        form_page_redirect(page, form_page_keep(page));
+    } else if (wants_form || params_has(&page->query, "done") || !read_proxy(page, &named)) {
         sign_in_show(page);
     } else {
         struct task *task = acting_new(page->ctx, page->request);

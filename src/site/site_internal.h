@@ -2,7 +2,7 @@
  *
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
- *   form_page.c, sign_in.c, oidc.c, settings.c, admin.c    the pages about accounts
+ *   form_page.c, sign_in.c, oidc.c, security.c, settings.c, admin.c    the pages about accounts
  *   rooms.c, room_settings.c    the pages that manage rooms
  *   upgrade.c  the upgrade to a WebSocket
  */
@@ -42,3 +42,6 @@ bool site_has_csrf(const struct request_context *ctx, const struct params *param
 void site_add_cookie(struct request_context *ctx, const struct cookie *cookie);
 /* Does the name belong to a bot? */
 bool site_is_bot_name(const struct request_context *ctx, struct slice name);
+/* Returns the account of the browser's session if that falls short of the sign-in rule, or NULL.
+ * The caller of such a request is anonymous. */
+const struct account *site_short_account(const struct request_context *ctx);

@@ -1,6 +1,9 @@
-/* The API's responses to the actions that delete many messages (actions/deleting.c). */
+/* The API's responses to the actions that first say what they would do: those that delete many
+ * messages (actions/deleting.c), and the sign-in rule.
+ */
 #include "api/acting.h"
 #include "base/json.h"
+#include "chat/account_rules.h"
 
 void reply_retention(struct request_context *ctx, const struct task *task)
 {
@@ -21,5 +24,14 @@ void reply_deletion(struct request_context *ctx, const struct task *task)
     json_add_text(body, "summary", task->summary);
     json_add_u64(body, "messages", task->tally.messages);
     json_add_bool(body, "done", !task->is_unconfirmed);
+    context_end_json(ctx, 200);
+}
+
+void reply_rule(struct request_context *ctx, const struct task *task)
+{
+    struct buf *body = context_begin_json(ctx);
+    json_add_text(body, "summary", task->summary);
+    json_add_text(body, "rule", slice_from(rule_names[accounts_rule(ctx->accounts)]));
+    if (ctx->method == HTTP_METHOD_POST) json_add_bool(body, "done", !task->is_unconfirmed);
     context_end_json(ctx, 200);
 }

@@ -112,8 +112,11 @@ void sessions_check(struct web_thread *thread, const struct id_list *changed)
     struct directory directory = web_thread_directory(thread);
     struct page_socket *socket, *next;
     if (!accounts_enabled(thread->accounts)) return;
+    /* The operator's account has the sign-in rule, which concerns everybody. */
+    bool is_for_all =
+        changed == NULL || id_list_has(changed, &accounts_operator(thread->accounts)->id);
     DL_FOREACH_SAFE(thread->sockets, socket, next) {
-        if (changed != NULL && !id_list_has(changed, &socket->session.principal.id)) continue;
+        if (!is_for_all && !id_list_has(changed, &socket->session.principal.id)) continue;
         struct credential_ref ref = session_ref(&socket->session);
         if (!is_current(&directory, socket))
             conn_close(socket->channel.connection, CLOSE_COME_BACK, CONN_END_IDLE);

@@ -21,6 +21,7 @@ struct run { /* a task that is under way */
     size_t steps_done;
     int count_status;
     struct guess guess;
+    uint64_t code_number; /* of the event that had the one-time code, or 0 */
     char new_hash[PASSWORD_HASH_MAX + 1];
     bool has_place; /* on the job thread */
     bool has_run;   /* the job */
@@ -103,6 +104,7 @@ static void take_result(struct run *run, enum event_kind kind, const struct outc
         task->proof = outcome->number;
         return;
     }
+    if (kind == EVENT_CODE_USED || kind == EVENT_FACTOR_SET) run->code_number = outcome->number;
     if (!is_credential_kind(kind)) return;
     const struct account *account = accounts_find(run->thread->accounts, &task->account);
     const struct credential *made = account_credential(account, outcome->number);
@@ -179,8 +181,10 @@ static void send_next(void *owner)
     struct task_step *step = &task->steps[run->steps_done];
     if (step->kind == EVENT_PASSWORD_SET) step->body.text = slice_from(run->new_hash);
     if (step->kind == EVENT_PASSWORD_SET || step->kind == EVENT_IDENTITY_LINKED ||
-        step->kind == EVENT_SESSION_BEGAN)
+        step->kind == EVENT_CODE_USED || step->kind == EVENT_FACTOR_SET)
         step->body.number = task->proof;
+    if (step->kind == EVENT_SESSION_BEGAN)
+        step->body.number = task->proof > run->code_number ? task->proof : run->code_number;
     LOCAL_BUF(text, ACCOUNT_BODY_MAX);
     account_body_add(&text, step->kind, &step->body);
     struct submission submission = {.command = {.kind = step->kind,
@@ -199,7 +203,43 @@ static void send_next(void *owner)
     submit(run->thread, &task->actor, NULL, &submission);
 }
 
-/* ---- passwords ---- */
+/* ---- passwords and one-time codes ---- */
+
+static bool slow_down(struct task *task, uint32_t wait_ms)
+{
+    task->outcome =
+        outcome_failed(429, "too_fast", "There were too many failed attempts. Try again in %u s.",
+                       (unsigned)((wait_ms + 999) / 1000));
+    task->outcome.wait_ms = wait_ms;
+    return false;
+}
+
+static bool check_code(struct run *run)
+{
+    struct task *task = run->task;
+    struct slice address = address_of(run);
+    int status = task->action->access == ACTION_GUEST ? 401 : 403;
+    if (task_field(task, "code").len == 0)
+        return task_fail(task, status, "needs_code", "code",
+                         "This account also needs the code from its authenticator app.");
+    uint32_t wait_ms = guesses_count_code(&run->client.services->guesses, task->factor,
+                                          task->has_right_code, clock_ms());
+    if (wait_ms > 0) return slow_down(task, wait_ms);
+    if (task->has_right_code) return true;
+    const struct account *account = accounts_find(run->thread->accounts, &task->account);
+    log_warn("wrong code", "login=%s address=%.*s", account->login, (int)address.len, address.at);
+    return task_fail(task, status, "wrong_code", "code", "The code is wrong, or too old.");
+}
+
+/* Only somebody with the right password or link learns what else the account needs. */
+static void send_first(struct run *run)
+{
+    struct task *task = run->task;
+    if (task->outcome.status == 0 && (task->factor == 0 || check_code(run)) &&
+        task->shortfall != CHAT_ACCEPTED)
+        task_reject(task, task->shortfall);
+    send_next(run);
+}
 
 static void run_passwords(void *owner)
 {
@@ -230,7 +270,7 @@ static void on_passwords(void *owner)
             task_fail(task, 403, "wrong_password", "password",
                       "That is not your current password.");
     }
-    send_next(run);
+    send_first(run);
 }
 
 static struct guesser guesser_of(const struct run *run)
@@ -262,12 +302,7 @@ static bool admit_password(struct run *run)
                          "Too many people are signing in. Try again in a moment.");
     uint32_t wait_ms =
         is_admin ? 0 : guesses_count(&services->guesses, &run->guess, &guesser, clock_ms());
-    if (wait_ms == 0) return true;
-    task->outcome =
-        outcome_failed(429, "too_fast", "There were too many failed attempts. Try again in %u s.",
-                       (unsigned)((wait_ms + 999) / 1000));
-    task->outcome.wait_ms = wait_ms;
-    return false;
+    return wait_ms == 0 || slow_down(task, wait_ms);
 }
 
 /* ---- counting ---- */
@@ -318,7 +353,7 @@ static void on_barrier(void *owner, int status)
         job_thread_run(run->client.services->passwords, run->thread, run_passwords, on_passwords,
                        run);
     else
-        send_next(run);
+        send_first(run);
 }
 
 static void plan_without_barrier(void *owner)

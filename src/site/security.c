@@ -1,0 +1,152 @@
+/* The page /-/security, where a person sets up a second factor or turns it off. It is the only page
+ * for a session that falls short of the sign-in rule, and then it may offer the provider instead.
+ *
+ * No node remembers the seed of a factor that is being set up: the form carries it.
+ */
+#include <qrencode.h>
+
+#include "actions/codes.h"
+#include "base/text.h"
+#include "chat/account_rules.h"
+#include "node/worker/web_thread.h"
+#include "site/form_page.h"
+
+enum { QR_MARGIN = 4, QR_PATH_MAX = 128 * 1024 };
+
+struct security_page {
+    struct form_view f;
+    const char *heading, *form, *button;
+    struct slice login, password, seed, key, uri, qr_box, qr_path;
+    bool is_short, links, has_form, enrols, is_on, asks_code, at_code;
+};
+
+struct security_shared;
+#include "security.heex.h"
+
+const struct account *site_short_account(const struct request_context *ctx)
+{
+    const struct account *account;
+    struct directory directory = web_thread_directory(ctx->thread);
+    struct credential_ref ref = session_ref(&ctx->caller.cookie.session);
+    return directory_find_in(&directory, &ref, STANDING_SHORT, &account) == NULL ? NULL : account;
+}
+
+/* Returns the browser's account, also for a short session, or NULL. */
+static const struct account *find_owner(const struct form_page *page)
+{
+    const struct request_context *ctx = page->ctx;
+    struct directory directory = web_thread_directory(ctx->thread);
+    if (!ctx->caller.has_credential || auth_is_revoked(&ctx->caller, &directory))
+        return site_short_account(ctx);
+    return accounts_find(ctx->accounts, &ctx->caller.principal.id);
+}
+
+/* Draws each run of dark modules as a line of an SVG path. */
+static void fill_qr_code(struct form_page *page, struct security_page *view)
+{
+    QRcode *code =
+        QRcode_encodeData((int)view->uri.len, (const uint8_t *)view->uri.at, 0, QR_ECLEVEL_M);
+    if (code == NULL) return;
+    int width = code->width;
+    LOCAL_BUF(path, QR_PATH_MAX);
+    for (int i = 0, run = 0; i < width * width; i++) {
+        bool is_dark = (code->data[i] & 1) != 0;
+        run += is_dark;
+        if (run == 0 || (is_dark && (i + 1) % width != 0)) continue;
+        buf_printf(&path, "M%d %d.5h-%d", QR_MARGIN + i % width + is_dark, QR_MARGIN + i / width,
+                   run);
+        run = 0;
+    }
+    QRcode_free(code);
+    view->qr_path = arena_keep(&page->arena, buf_slice(&path));
+    buf_printf(&page->text, "0 0 %d %d", width + 2 * QR_MARGIN, width + 2 * QR_MARGIN);
+    view->qr_box = form_page_keep(page);
+}
+
+/* After a wrong code or password, the app has the seed already. */
+static void fill_seed(struct form_page *page, struct security_page *view)
+{
+    uint8_t seed[FACTOR_SEED_SIZE];
+    if (!slice_to_bytes(form_page_typed(page, &action_set_factor, "seed"), seed, sizeof seed))
+        crypto_random(seed, sizeof seed);
+    buf_add_hex(&page->text, seed, sizeof seed);
+    view->seed = form_page_keep(page);
+    code_add_key(&page->text, seed);
+    view->key = form_page_keep(page);
+    buf_printf(&page->text, "otpauth://totp/%.*s?secret=%.*s&issuer=", (int)view->login.len,
+               view->login.at, (int)view->key.len, view->key.at);
+    text_escape_url(&page->text,
+                    accounts_team(page->ctx->accounts, page->ctx->thread->config->ui.title));
+    view->uri = form_page_keep(page);
+    fill_qr_code(page, view);
+}
+
+static void show(struct form_page *page)
+{
+    const struct accounts *accounts = page->ctx->accounts;
+    const struct account *account = find_owner(page);
+    struct render render;
+    if (account == NULL || !account_has_password(account)) {
+        form_page_redirect(page, page->back);
+        return;
+    }
+    enum chat_rejection shortfall = accounts_shortfall(accounts, account, accounts_rule(accounts));
+    struct security_page view = {.f = page->view,
+                                 .heading = "Second factor",
+                                 .login = slice_from(account->login),
+                                 .is_short = shortfall != CHAT_ACCEPTED,
+                                 .links = shortfall == CHAT_NEEDS_PROVIDER};
+    view.has_form = !view.links || view.f.provider.len > 0;
+    view.asks_code = !view.links;
+    view.is_on = !view.links && account->has_factor;
+    view.enrols = !view.links && !account->has_factor;
+    view.form = view.links ? "link" : view.is_on ? "end-factor" : "factor";
+    view.button = view.links ? "Link my account" : view.is_on ? "Turn off" : "Turn on";
+    view.at_code = page->task != NULL && form_page_blames(page, page->task->action, "code");
+    if (view.at_code) view.password = task_field(page->task, "password");
+    if (view.links) view.heading = "Single sign-on";
+    if (view.enrols) fill_seed(page, &view);
+    form_page_render(page, &render);
+    security_render(&render, &view, NULL);
+    form_page_respond(page, view.heading);
+}
+
+static bool on_success(struct form_page *page)
+{
+    struct request_context *ctx = page->ctx;
+    if (page->task->action == &action_check_password) {
+        oidc_begin(page, &(struct oidc_wish){.proof = page->task->proof});
+    } else if (page->task->action == &action_end_session) {
+        cookie_forget(&ctx->headers, &ctx->thread->keys, &ctx->caller.cookie,
+                      config_is_secure(ctx->thread->config));
+        form_page_redirect(page, slice_of("/-/sign-in?done=out"));
+    } else {
+        form_page_redirect(page, page->back);
+    }
+    return true;
+}
+
+void handle_security(struct request_context *ctx, const struct http_request *request)
+{
+    static const struct form forms[] = {
+        {"factor", &action_set_factor, NULL},
+        {"end-factor", &action_end_factor, NULL},
+        {"link", &action_check_password, NULL},
+        {"end-session", &action_end_session, NULL},
+        {0},
+    };
+    struct form_page *page = form_page_new(ctx, request, show);
+    if (page == NULL) return;
+    const struct account *account = find_owner(page);
+    page->on_success = on_success;
+    if (account == NULL || context_is_read(ctx)) {
+        show(page);
+        return;
+    }
+    struct task *task = form_page_read(page);
+    if (task == NULL) return;
+    task->actor = principal_of(account);
+    task->account = account->id;
+    task->session = ctx->caller.cookie.session.number;
+    form_page_post(page, task, forms);
+}
