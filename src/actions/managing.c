@@ -171,7 +171,10 @@ static void plan_make_reset_link(struct task *task)
     bool is_claim = params_flag(&task->params, "unclaimed");
     uint64_t seconds = RESET_LINK_S;
     if (account == NULL) return;
-    if (!account->is_active)
+    if (sender_id_equal(&account->id, &task->actor.id))
+        task_fail(task, 403, "forbidden", NULL,
+                  "You cannot make a reset link for yourself. Ask another administrator.");
+    else if (!account->is_active)
         task_fail(task, 409, "deactivated", NULL,
                   "This account is deactivated. Activate it first.");
     else if (!is_claim &&

@@ -44,7 +44,11 @@ static void plan_change_password(struct task *task)
 {
     memcpy(task->login, task->actor.login, sizeof task->login);
     plan_check_password(task);
-    if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
+    if (!task_add_password(task, "new_password")) return;
+    const struct credential *token = account_first(own_account(task), CREDENTIAL_TOKEN);
+    if (token != NULL && params_flag(&task->params, "end_token"))
+        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = token->number;
+    task_add_session(task, WAY_PASSWORD);
 }
 
 static void add_end(struct task *task, const struct credential *credential,
@@ -98,7 +102,8 @@ const struct action action_set_status = {
     .plan = plan_set_status};
 const struct action action_change_password = {
     .access = ACTION_PERSON,
-    .fields = FIELDS({.name = "password"}, {.name = "new_password"}),
+    .fields = FIELDS({.name = "password"}, {.name = "new_password"},
+                     {"end_token", .type = FIELD_FLAG, .is_form_only = true}),
     .has_password = true,
     .plan = plan_change_password};
 const struct action action_check_password = {.access = ACTION_PERSON,

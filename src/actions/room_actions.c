@@ -337,6 +337,44 @@ static void plan_remove_member(struct task *task)
                &(struct id_list){.count = 1, .ids = {account->id}});
 }
 
+/* The field "room" is a key or a title. Administrators must not get into private rooms this way. */
+static void plan_add_successor(struct task *task)
+{
+    const struct account *account = task_find_login(task, task_field(task, "login"));
+    struct slice typed = task_field(task, "room");
+    LOCAL_BUF(keys, CHAT_TEXT_MAX);
+    struct errmsg message;
+    size_t place = 0, count = 0;
+    if (task->actor.kind != PRINCIPAL_OPERATOR) {
+        task_fail(task, 403, "forbidden", NULL, "This needs the cluster's secret.");
+        return;
+    }
+    for (const struct room_card *card;
+         (card = catalog_next(task->tables.catalog, &place)) != NULL;) {
+        if ((!slice_equal(card->key, typed) && !slice_equal(card->name, typed)) ||
+            !room_is_deserted(task->tables.accounts, card))
+            continue;
+        task->room = arena_keep(&task->texts, card->key);
+        buf_printf(&keys, " %.*s", (int)card->key.len, card->key.at);
+        count++;
+    }
+    if (task->tables.format < 4) {
+        task_reject(task, CHAT_NOT_YET);
+    } else if (account == NULL) {
+        task_reject(task, CHAT_NO_ACCOUNT);
+    } else if (count == 0) {
+        task_fail(task, 404, chat_rejection_code(CHAT_NO_ROOM), "room",
+                  "No private room without active people has this title or key.");
+    } else if (count > 1) {
+        errmsg_set(&message, "Several rooms have this title. Use a key:%.*s", (int)keys.len,
+                   keys.at);
+        task_fail(task, 409, "ambiguous_room", "room", message.text);
+    } else {
+        add_people(task, EVENT_MEMBERS_ADDED, task->room,
+                   &(struct id_list){.count = 1, .ids = {account->id}});
+    }
+}
+
 static const struct field change_fields[] = {
     {"name", .type = FIELD_TEXT},
     {"archived", .type = FIELD_FLAG},
@@ -369,3 +407,8 @@ const struct action action_add_members = {.access = ACTION_PERSON,
                                           .plan = plan_add_members};
 const struct action action_remove_member = {
     .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};
+const struct action action_add_successor = {.access = ACTION_ADMIN,
+                                            .fields = FIELDS({"room", .is_required = true}),
+                                            .target = "login",
+                                            .needs_accounts = true,
+                                            .plan = plan_add_successor};

@@ -56,6 +56,7 @@ void handle_status(struct request_context *ctx, const struct http_request *reque
     status_write(&plain, report,
                  &(struct status_view){.version = LIVETEA_VERSION,
                                        .commit = LIVETEA_COMMIT,
+                                       .has_old_secret = ctx->thread->keys.secrets[1].len > 0,
                                        .is_trusted = ctx->caller.is_trusted});
     struct buf *body = params_has(query, "pretty") ? &pretty : &plain;
     if (body == &pretty) status_pretty(&pretty, buf_slice(&plain));

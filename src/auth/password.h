@@ -9,3 +9,6 @@
 void password_hash(char out[PASSWORD_HASH_MAX + 1], struct slice password);
 /* An empty hash matches nothing, but takes as long as any other. */
 bool password_matches(const char *hash, struct slice password);
+/* Is it among the first that anybody would guess? False if it is too short or too long anyway. This
+ * one is fast. */
+bool password_is_common(struct slice password);

@@ -29,6 +29,18 @@ bool room_is_managed_by(const struct accounts *accounts, const struct room_card 
            (account_membership(creator, &card->id) == NULL || !creator->is_active);
 }
 
+bool room_is_deserted(const struct accounts *accounts, const struct room_card *card)
+{
+    if (!room_is_private(card->key) || card_is_direct(card)) return false;
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (account_is_person(account) && account->is_active &&
+            account_membership(account, &card->id) != NULL)
+            return false;
+    }
+    return true;
+}
+
 /* ---- limits ---- */
 
 static bool room_fits_cluster(const struct chat *chat, uint32_t format, bool is_direct)
@@ -183,6 +195,9 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
     if (card == NULL) return judge_missing(&judging);
     /* The first node did not know this alias yet. It will when the client tries again. */
     if (!slice_equal(card->key, command->room)) return CHAT_BUSY;
+    if (kind == EVENT_MEMBERS_ADDED && command->format >= 4 &&
+        judging.sender->role == ROLE_OPERATOR && room_is_deserted(chat->accounts, card))
+        return judge_management(&judging);
     if (room_is_private(card->key) && account_membership(judging.sender, &card->id) == NULL &&
         !command_is_by_operator(command))
         return CHAT_NO_ROOM;

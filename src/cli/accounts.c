@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/account.h"
+#include "chat/room.h"
 #include "cli/admin.h"
 #include "cli/claim_links.h"
 #include "cli/table.h"
@@ -75,13 +76,16 @@ static const struct account_verb verbs[] = {
     {"activate", "LOGIN", "POST", "/api/accounts/*/activate", .says = "* can sign in again."},
     {"role", "LOGIN admin|member", "POST", "/api/accounts/*/role", .says = "* has that role."},
     {"erase", "LOGIN", "DELETE", "/api/accounts/*", .says = "The name of * is erased."},
+    {"successor", "LOGIN ROOM", "POST", "/api/accounts/*/successor", .says = "* is in that room."},
     {"revoke", "ID", "DELETE", "/api/invitations/*", .says = "Invitation * is revoked."},
     {"list", "", "GET", "/api/accounts", "output", .list = "accounts", .cursor = "after",
      .columns = people},
     {"invitations", "", "GET", "/api/invitations", "output", .list = "invitations",
      .cursor = "before", .columns = invitations},
     {"log", "", "GET", "/api/audit", "output", .list = "entries", .cursor = "before",
-     .columns = entries}};
+     .columns = entries},
+    {"sign-ins", "", "GET", "/api/audit?list=sign-ins", "output", .list = "entries",
+     .cursor = "before", .columns = entries}};
 
 static const struct account_verb invite_imported = {"invite --imported", "", "POST", "",
                                                     .options = "imported replace data-dir expires"};
@@ -118,7 +122,9 @@ static int read_list(struct admin *admin, const struct account_verb *verb, struc
         }
         has_more = verb->cursor != NULL && next != NULL && !json_is_null(next);
         buf_reset(&path);
-        if (has_more) buf_printf(&path, "%s?%s=", verb->path, verb->cursor);
+        if (has_more)
+            buf_printf(&path, "%s%c%s=", verb->path, strchr(verb->path, '?') == NULL ? '?' : '&',
+                       verb->cursor);
         table_add_value(&path, next);
     }
     return CLI_DONE;
@@ -169,6 +175,13 @@ static int change(const struct args *args, struct admin *admin, const struct acc
     LOCAL_BUF(text, TEXT_MAX);
     add_with(&text, verb->says, args->words[1], false);
     fprintf(url.len > 0 ? cli->err : cli->out, "%.*s\n", (int)text.len, text.at);
+    const struct json *bots = json_get(result.json, "bots");
+    for (size_t i = 0; i < json_count(bots); i++) {
+        buf_reset(&text);
+        text_add_plain(&text, json_slice(json_at(bots, i)));
+        fprintf(cli->err, "They made the bot %.*s, whose token still works.\n", (int)text.len,
+                text.at);
+    }
     buf_reset(&text);
     text_add_plain(&text, url);
     if (url.len > 0) fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
@@ -190,15 +203,26 @@ static int add_password(const struct args *args, struct buf *body)
     return args_error(args, "the password must be one line of UTF-8, up to 256 characters");
 }
 
+static int check_text(const struct args *args, const char *text, size_t most)
+{
+    if (text_valid(slice_from(text)) && strlen(text) <= most) return 0;
+    return args_error(args, "an argument is too long or not UTF-8");
+}
+
 static int make_body(const struct args *args, const struct account_verb *verb, struct buf *body)
 {
     const char *name = args_text(args, "name");
-    const char *role = args_has(args, "admin") ? "admin" : args->words[2];
+    const char *role = args_has(args, "admin") ? "admin" : NULL;
+    if (strcmp(verb->name, "role") == 0) role = args->words[2];
     uint64_t uses = args_number(args, "uses", 0), expires_ms = args_number(args, "expires", 0);
     if (role != NULL && strcmp(role, "admin") != 0 && strcmp(role, "member") != 0)
         return args_error(args, "role '%s': must be admin or member", role);
     buf_add_char(body, '{');
     if (role != NULL) json_add_text(body, "role", slice_from(role));
+    if (strcmp(verb->name, "successor") == 0) {
+        if (check_text(args, args->words[2], ROOM_TITLE_MAX) != 0) return CLI_USAGE;
+        json_add_text(body, "room", slice_from(args->words[2]));
+    }
     if (verb == &invite_imported) json_add_bool(body, "unclaimed", true);
     if (args_has(args, "replace")) json_add_bool(body, "replace", true);
     if (name != NULL) json_add_text(body, "name", slice_from(name));
@@ -223,12 +247,6 @@ static const struct account_verb *find_verb(const struct args *args, const char 
     return NULL;
 }
 
-static int check_text(const struct args *args, const char *text)
-{
-    if (text_valid(slice_from(text)) && strlen(text) <= NAME_MAX_BYTES) return 0;
-    return args_error(args, "an argument is too long or not UTF-8");
-}
-
 static int check_words(const struct args *args, const struct account_verb *verb)
 {
     const char *word = args->words[1];
@@ -236,7 +254,7 @@ static int check_words(const struct args *args, const struct account_verb *verb)
     if (args->words_count > 0 && args_check_verb(args, verb->arguments) != 0) return CLI_USAGE;
     if (word == NULL) return 0;
     if (word[0] == '\0') return args_error(args, "unexpected argument ''");
-    if (check_text(args, word) != 0) return CLI_USAGE;
+    if (check_text(args, word, NAME_MAX_BYTES) != 0) return CLI_USAGE;
     if (strcmp(verb->arguments, "ID") == 0 && !slice_to_u64(slice_from(word), &id))
         return args_error(args, "'%s': must be an ID of 'accounts invitations'", word);
     if (word[0] != '.' && strchr(word, '/') == NULL) return 0;
@@ -250,7 +268,7 @@ static int check_options(const struct args *args, const struct account_verb *ver
         if (slice_has_word(slice_from(ADMIN_OPTION_NAMES), slice_from(name))) continue;
         if (!slice_has_word(slice_from(verb->options), slice_from(name)))
             return args_error(args, "'%s' has no --%s", verb->name, name);
-        if (check_text(args, args->options[i].text) != 0) return CLI_USAGE;
+        if (check_text(args, args->options[i].text, NAME_MAX_BYTES) != 0) return CLI_USAGE;
     }
     return 0;
 }
@@ -291,9 +309,12 @@ const struct cli_command accounts_command = {
             "activate LOGIN    lets the person sign in again\n"
             "role LOGIN ROLE   makes the person an admin or a member\n"
             "erase LOGIN       erases a deactivated person's name and login for good\n"
+            "successor LOGIN ROOM\n"
+            "                  adds the person to a private room that has no active people\n"
             "invitations       lists the open invitations\n"
             "revoke ID         revokes an invitation\n"
-            "log               lists who did which of these, and when\n"
+            "log               lists who did which of these, and who deleted what\n"
+            "sign-ins          lists sign-ins, and new passwords and tokens\n"
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the log).",
     COMMAND_OPTIONS(accounts_options),

@@ -159,6 +159,10 @@ static void print_status(struct buf *out, const struct json *status)
     table_print(out, columns, status, "members");
     add_upgrade(out, status);
     if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
+    if (json_to_bool(json_get(json_get(status, "node"), "old_secret"), false))
+        buf_add(out,
+                slice_of("\nThis node also accepts the second line of its secret's file, with "
+                         "all rights. If that\nsecret has leaked, delete the line and restart.\n"));
     add_files(out, members);
     add_pushes(out, members, json_get(status, "push_services"));
     add_last_backup(out, json_get(status, "last_backup"));

@@ -19,7 +19,8 @@ void projections_init(struct projections *projections)
                                         [TABLE_REPLIES] = TREE_OF(reply_row, number),
                                         [TABLE_FOLLOWERS] = TREE_OF(follower_row, thread),
                                         [TABLE_CALLS] = TREE_OF(call_row, number),
-                                        [TABLE_LEAVERS] = TREE_OF(leaver_row, room)}};
+                                        [TABLE_LEAVERS] = TREE_OF(leaver_row, room),
+                                        [TABLE_AUDIT] = TREE_OF(audit_row, order)}};
 }
 
 struct projections projections_copy(const struct projections *projections)
@@ -66,6 +67,7 @@ void projections_apply(struct projections *projections, const struct fact *fact,
     projections->number = event->number;
     projections->digest = event->digest;
     projections->has_accounts |= event->kind == EVENT_ACCOUNTS_ENABLED;
+    project_audit(&p);
     if (is_roomless_kind(event->kind)) return;
     for (size_t i = 0; i < sizeof all_projections / sizeof *all_projections; i++)
         all_projections[i](&p);

@@ -1,4 +1,4 @@
-/* Projections: the read models behind unread counts, mentions and threads.
+/* Projections: the read models behind unread counts, mentions, threads and the audit log.
  *
  * Each projection is one file, with a pure function that applies an event to its tables:
  *
@@ -6,6 +6,7 @@
  *   lines.c      which messages count as unread, and who wrote them
  *   mentions.c   whom each message mentions
  *   threads.c    the replies in each thread, and who follows it
+ *   audit.c      which events the audit log lists
  *
  * The tables depend on the history alone, not on read markers or today's accounts. inbox.h adds
  * those when it reads. So all nodes have the same rows, and nothing is dropped for its age.
@@ -26,7 +27,7 @@
 #include "chat/event.h"
 #include "projections/tree.h"
 
-enum { PROJECTIONS_VERSION = 3 };
+enum { PROJECTIONS_VERSION = 4 };
 
 /* Takes a struct room_id, room_key or sender_id. */
 static inline uint64_t short_id(const void *id)
@@ -113,6 +114,13 @@ struct leaver_row {
     uint64_t number; /* of the event by which the person last left the room */
 };
 
+/* Sign-ins have their own list, because they far outnumber the changes. */
+enum audit_list { AUDIT_CHANGES, AUDIT_SIGN_INS, AUDIT_RESETS, AUDIT_PURGES };
+
+struct audit_row { /* `person` is set only for resets and purges. `order` is ~number */
+    uint64_t list, person, order;
+};
+
 enum {
     TABLE_ROOMS,
     TABLE_PARTNERS,
@@ -125,6 +133,7 @@ enum {
     TABLE_FOLLOWERS,
     TABLE_CALLS,
     TABLE_LEAVERS,
+    TABLE_AUDIT,
     PROJECTION_TABLES
 };
 
@@ -167,7 +176,8 @@ struct projection_news { /* what some events have changed */
 /* Projections may use the heads of these messages, but not their bodies. */
 struct fact { /* an event, with the messages that it names */
     const struct event *event;
-    struct event about;  /* the message that it changes, or up to which it deletes; else zeros */
+    /* The message that it changes or up to which it deletes, or the credential that it ends. */
+    struct event about;
     struct event quoted; /* the message that a new or edited one quotes; else zeros */
     struct event first;  /* the first message of a new reply's thread; else zeros */
 };
@@ -190,6 +200,7 @@ struct projecting {
 
 void projecting_note(const struct projecting *p, enum projection_part kind, uint64_t subject);
 
+void project_audit(struct projecting *p);
 void project_room(struct projecting *p);
 void project_lines(struct projecting *p);
 void project_mentions(struct projecting *p);

@@ -10,7 +10,11 @@ struct run {
 static int read_fact(struct fact *fact, struct event_reader *reader)
 {
     const struct event *event = fact->event, *message = event;
+    uint64_t ended;
     int rv = 0;
+    if (event->kind == EVENT_CREDENTIAL_ENDED && slice_to_u64(event->body, &ended) && ended > 0 &&
+        ended < event->number)
+        return event_reader_get(reader, ended, &fact->about, NULL);
     if (event->kind == EVENT_MESSAGE_EDITED || event->kind == EVENT_MESSAGE_REMOVED ||
         event->kind == EVENT_MESSAGES_EXPIRED) {
         rv = event_reader_get(reader, event->about, &fact->about, NULL);

@@ -1,4 +1,5 @@
-/* The administrator's pages: /-/admin?show=people, invitations, bots, deleting and log. */
+/* The administrator's pages: /-/admin?show=people, invitations, bots, deleting, log and
+ * sign-ins. */
 #include <inttypes.h>
 
 #include "api/accounts/lists.h"
@@ -12,7 +13,7 @@
 
 enum { ROWS_MAX = 200, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
 enum { BACKUP_OLD_MS = 26 * 3600 * 1000 }; /* as in deploy/prometheus-rules.yml */
-enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_DELETING, TAB_LOG, TABS };
+enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_DELETING, TAB_LOG, TAB_SIGN_INS, TABS };
 
 struct admin_tab {
     const char *name, *title, *path, *current;
@@ -51,7 +52,8 @@ static const struct admin_tab tabs[TABS] = {
     {"invitations", "Invitations", "/-/admin?show=invitations", NULL},
     {"bots", "Bots", "/-/admin?show=bots", NULL},
     {"deleting", "Deleting", "/-/admin?show=deleting", NULL},
-    {"log", "Log", "/-/admin?show=log", NULL}};
+    {"log", "Log", "/-/admin?show=log", NULL},
+    {"sign-ins", "Sign-ins", "/-/admin?show=sign-ins", NULL}};
 
 static enum tab tab_of(const struct form_page *page)
 {
@@ -172,7 +174,11 @@ static void fill_bots(struct form_page *page, struct admin_page *view)
     for (; view->rows_count < list.count; view->rows_count++) {
         const struct account *bot = list.items[view->rows_count].account;
         struct slice when = form_page_when(page, bot->created_ms);
+        struct sender_id maker = list_maker(page->ctx, bot);
+        struct slice by = list_login(page->ctx->accounts, &maker);
         buf_printf(&page->text, "Added: %.*s", (int)when.len, when.at);
+        if (accounts_find(page->ctx->accounts, &maker) != NULL)
+            buf_printf(&page->text, " · By %.*s", (int)by.len, by.at);
         view->rows[view->rows_count] = (struct admin_row){
             .key = slice_from(bot->login),
             .title = slice_from(bot->login),
@@ -216,7 +222,7 @@ static void fill_log(struct form_page *page, struct admin_page *view, const stru
         row->title = form_page_keep(page);
     }
     if (audit->next == 0) return;
-    buf_printf(&page->text, "%s&before=%" PRIu64, tabs[TAB_LOG].path, audit->next);
+    buf_printf(&page->text, "%s&before=%" PRIu64, tabs[tab_of(page)].path, audit->next);
     view->older = form_page_keep(page);
 }
 
@@ -249,7 +255,7 @@ static void respond(void *owner, const struct audit *audit)
                               .on_invitations = tab == TAB_INVITATIONS,
                               .on_bots = tab == TAB_BOTS,
                               .on_deleting = tab == TAB_DELETING,
-                              .on_log = tab == TAB_LOG};
+                              .on_log = tab >= TAB_LOG};
     struct render render;
     memcpy(view.tabs, tabs, sizeof tabs);
     view.tabs[tab].current = "page";
@@ -271,16 +277,31 @@ static void show(struct form_page *page)
     if (!accounts_is_admin(ctx->accounts, &ctx->caller.principal.id)) {
         /* They have just given up their role, or their account. */
         form_page_redirect(page, slice_of("/"));
-    } else if (tab_of(page) == TAB_LOG && page->task == NULL) {
-        list_audit(ctx, params_number(&page->query, "before", 0), respond, page);
+    } else if (tab_of(page) >= TAB_LOG && page->task == NULL) {
+        list_audit(ctx, tab_of(page) == TAB_LOG ? AUDIT_CHANGES : AUDIT_SIGN_INS,
+                   params_number(&page->query, "before", 0), respond, page);
     } else {
         respond(page, NULL);
     }
 }
 
+static void mention_bots(struct form_page *page)
+{
+    struct list list = list_bots_of(page->ctx, &page->task->account);
+    buf_add(&page->text, page->view.notice);
+    if (list.count > 0)
+        buf_add(&page->text, slice_of(" They made these bots, whose tokens still work:"));
+    for (size_t i = 0; i < list.count; i++)
+        buf_printf(&page->text, " %s%c", list.items[i].account->login,
+                   i + 1 < list.count ? ',' : '.');
+    page->view.notice = form_page_keep(page);
+    mem_free(list.items);
+}
+
 static bool on_success(struct form_page *page)
 {
     const struct task *task = page->task;
+    if (task->action == &action_deactivate) mention_bots(page);
     if (task->action == &action_add_bot) {
         page->view.secret = buf_slice(&task->token);
         buf_printf(&page->text, "The token of %s", task->name);

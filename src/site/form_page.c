@@ -1,11 +1,13 @@
 #include "site/form_page.h"
 
+#include "auth/password.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "pages/route.h"
 #include "pages/when.h"
 
-enum { TEXT_MAX = 2 * TOKEN_MAX };
+enum { TEXT_MAX = 2 * TOKEN_MAX, RECENT_MS = 10 * 60 * 1000 };
 
 struct slice form_page_keep(struct form_page *page)
 {
@@ -180,12 +182,46 @@ struct task *form_page_read(struct form_page *page)
     return task;
 }
 
+/* Does the form give access that outlasts the session? */
+static bool gives_access(const struct task *task, const struct action *action)
+{
+    if (action == &action_set_role || action == &action_invite)
+        return slice_is(task_field(task, "role"), "admin");
+    return action == &action_make_token || action == &action_add_bot ||
+           action == &action_make_reset_link;
+}
+
+/* A proxy has no form for signing in again. */
+static bool has_old_session(const struct request_context *ctx)
+{
+    const struct credential *session = account_credential(
+        accounts_find(ctx->accounts, &ctx->caller.principal.id), ctx->caller.credential.number);
+    return session != NULL && session->way != WAY_PROXY &&
+           clock_wall_ms() - session->made_ms > RECENT_MS;
+}
+
+/* These checks are only for pages, because scripts cannot sign in again or choose anew. */
+static void check_person(struct form_page *page, struct task *task)
+{
+    if (password_is_common(task_field(task, "new_password")))
+        task_fail(task, 422, "invalid_password", "new_password",
+                  "This password is too easy to guess. A few words make a good one.");
+    if (!gives_access(task, page->form->action) || !has_old_session(page->ctx)) return;
+    task_fail(task, 403, "sign_in_again", NULL,
+              "Nothing was done, because you signed in more than 10 minutes ago. Sign in again, "
+              "and then repeat it.");
+    buf_add(&page->text, slice_of("/-/sign-in?password&back="));
+    text_escape_url(&page->text, page->request->target);
+    page->view.again = form_page_keep(page);
+}
+
 void form_page_post(struct form_page *page, struct task *task, const struct form forms[])
 {
     for (const struct form *form = forms; form->name != NULL; form++)
         if (slice_is(task_field(task, "do"), form->name)) page->form = form;
     if (!task->params.is_broken && page->form == NULL)
         task_fail(task, 400, "invalid_form", NULL, "This page has no such form.");
+    if (task->outcome.status == 0 && page->form != NULL) check_person(page, task);
     form_page_start(page, task, page->form == NULL ? forms->action : page->form->action);
 }
 

@@ -12,18 +12,23 @@ struct settings_session {
     bool is_current, may_end;
 };
 
+struct settings_reset {
+    struct slice by;
+    struct html when;
+};
+
 struct settings_page {
     struct form_view f;
     struct slice login, name, password, new_password;
-    struct slice reset_by;
-    struct html reset_when, token_when;
+    struct html token_when;
     struct slice quiet_from, quiet_until, time_zone;
     struct slice status;
     uint64_t status_s; /* until it expires, or 0 */
     struct html picture;
     const char *token_note;
     struct settings_session *sessions;
-    size_t sessions_count;
+    struct settings_reset *resets;
+    size_t sessions_count, resets_count;
     bool has_password, has_picture, may_link, by_proxy;
     bool has_push, shows_text, hides_text;
 };
@@ -41,7 +46,8 @@ static void fill_sessions(struct form_page *page, struct settings_page *view,
     for (size_t i = account->credentials_count; i > 0; i--) {
         const struct credential *session = &account->credentials[i - 1];
         bool is_current = session->number == page->ctx->caller.credential.number;
-        if (session->kind != CREDENTIAL_SESSION || !directory_accepts(&directory, account, session))
+        if (session->kind != CREDENTIAL_SESSION ||
+            directory_standing(&directory, account, session) == STANDING_ENDED)
             continue;
         view->by_proxy |= is_current && session->way == WAY_PROXY;
         view->sessions[view->sessions_count++] =
@@ -53,6 +59,28 @@ static void fill_sessions(struct form_page *page, struct settings_page *view,
                                       .is_current = is_current,
                                       .may_end = !is_current || session->way != WAY_PROXY};
     }
+}
+
+static void add_reset(struct form_page *page, struct settings_page *view,
+                      const struct sender_id *by, int64_t at_ms)
+{
+    if (clock_wall_ms() - at_ms >= SESSION_MS) return;
+    view->resets[view->resets_count++] = (struct settings_reset){
+        .by = list_login(page->ctx->accounts, by), .when.text = form_page_when(page, at_ms)};
+}
+
+/* The newest reset comes from the account, because the audit log may be late. */
+static void fill_resets(struct form_page *page, struct settings_page *view,
+                        const struct account *account)
+{
+    if (account->reset_ms == 0) return;
+    struct audit audit = {.list = AUDIT_RESETS};
+    if (!list_read_audit(page->ctx, &audit)) audit.count = 0;
+    view->resets = arena_take(&page->arena, (audit.count + 1) * sizeof *view->resets);
+    add_reset(page, view, &account->reset_by, account->reset_ms);
+    for (size_t i = 0; i < audit.count; i++)
+        if (i > 0 || audit.entries[i].at_ms < account->reset_ms)
+            add_reset(page, view, &audit.entries[i].by, audit.entries[i].at_ms);
 }
 
 static void fill_typed(const struct form_page *page, struct settings_page *view)
@@ -146,10 +174,7 @@ static void show(struct form_page *page)
     view.may_link = view.has_password && view.f.provider.len > 0;
     if (slice_is(done, "password")) view.f.notice = slice_of("Your password is changed.");
     if (slice_is(done, "link")) view.f.notice = slice_of("Your account is linked.");
-    if (account->reset_ms != 0 && clock_wall_ms() - account->reset_ms < SESSION_MS) {
-        view.reset_when.text = form_page_when(page, account->reset_ms);
-        view.reset_by = list_login(ctx->accounts, &account->reset_by);
-    }
+    fill_resets(page, &view, account);
     if (token != NULL) view.token_when.text = form_page_when(page, token->made_ms);
     if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
     fill_sessions(page, &view, account);

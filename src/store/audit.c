@@ -1,68 +1,32 @@
 #include "store/audit.h"
 
-#include "base/clock.h"
 #include "store/read_all.h"
 
-enum { CLOCK_EVERY = 1024 }; /* events between two checks of the deadline */
-
-struct scan {
-    struct audit *audit;
-    struct event_reader *reader;
-    uint64_t deadline_ns;
-    int rv;
-};
-
-static bool is_listed(const struct scan *scan, const struct event *event,
-                      const struct account_body *body)
+int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uint64_t number)
 {
-    struct event ended;
-    if (event->kind == EVENT_PURGE_ENDED) return false;
-    if (event->kind == EVENT_PICTURE_SET) /* an administrator has removed it */
-        return !sender_id_equal(&event->sender_id, &event->account);
-    if (event->kind == EVENT_CREDENTIAL_ENDED)
-        return event_reader_get(scan->reader, body->number, &ended, NULL) == 0 &&
-               ended.kind == EVENT_INVITATION_MADE;
-    return event->kind == EVENT_ACCOUNT_CREATED || event_kinds[event->kind].author != BY_OWNER;
-}
-
-static bool on_row(void *owner, uint64_t number, struct slice bytes)
-{
-    struct scan *scan = owner;
-    struct audit *audit = scan->audit;
-    struct account_body body;
-    struct event event;
-    audit->next = number;
-    if (event_peek_room(bytes).len == 0) {
-        if (event_decode(&event, bytes, NULL) != 0) {
-            scan->rv = ERR_DATA;
-            return false;
-        }
-        (void)account_body_read(&body, event.kind, event.body); /* it may be erased */
-        if (event.kind == EVENT_PURGE_BEGAN)
-            (void)slice_to_bytes(event.body, &event.account, sizeof event.account);
-        uint32_t retention_s = 0;
-        if (event.kind == EVENT_RETENTION_SET) (void)retention_read(&retention_s, event.body);
-        if (is_listed(scan, &event, &body)) {
-            audit->entries[audit->count++] = (struct audit_entry){
-                .number = number,
-                .at_ms = event.at_ms,
-                .kind = event.kind,
-                .by = event.sender_id,
-                .account = event.account,
-                .retention_s = retention_s,
-                .role = event.kind == EVENT_INVITATION_MADE ? body.credential.role : body.role};
-        }
-    }
-    return audit->count < AUDIT_PAGE &&
-           (number % CLOCK_EVERY != 0 || clock_ns() < scan->deadline_ns);
-}
-
-int audit_read(struct audit *audit, struct event_reader *reader, const struct principal *principal,
-               uint64_t deadline_ns)
-{
-    struct scan scan = {.audit = audit, .reader = reader, .deadline_ns = deadline_ns};
-    if (!principal_is_admin(principal)) return ERR_DENIED;
-    int rv = event_reader_back(reader, audit->next, on_row, &scan);
-    if (audit->next == 1) audit->next = 0;
-    return rv == 0 ? scan.rv : rv;
+    struct account_body body = {.role = ROLE_MEMBER};
+    struct event event, message;
+    int rv = event_reader_get(reader, number, &event, NULL);
+    if (rv != 0) return rv;
+    enum event_kind kind = event.kind;
+    if (is_account_kind(kind)) (void)account_body_read(&body, kind, event.body); /* or erased */
+    *entry = (struct audit_entry){.number = number,
+                                  .at_ms = event.at_ms,
+                                  .kind = kind,
+                                  .by = event.sender_id,
+                                  .account = event.account,
+                                  .role = kind == EVENT_INVITATION_MADE ? body.credential.role
+                                                                        : body.role,
+                                  .rule = body.rule,
+                                  .way = body.credential.way};
+    memcpy(entry->client, body.credential.client, sizeof entry->client);
+    if (event.room.len > 0) memcpy(entry->room, event.room.at, event.room.len);
+    if (kind == EVENT_PURGE_BEGAN || kind == EVENT_MEMBERS_ADDED)
+        (void)slice_to_bytes(event.body, &entry->account, sizeof entry->account);
+    if (kind == EVENT_RETENTION_SET || kind == EVENT_ROOM_RETENTION_SET)
+        (void)retention_read(&entry->retention_s, event.body);
+    if (kind != EVENT_MESSAGE_REMOVED) return 0;
+    rv = event_reader_get(reader, event.about, &message, NULL);
+    if (rv == 0) entry->account = message.sender_id;
+    return rv;
 }

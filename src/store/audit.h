@@ -1,28 +1,25 @@
-/* The audit log: what administrators did with accounts and the whole chat, and who joined. It is
- * read from the history itself, newest first.
+/* The entries of the audit log, which say who did what. projections/audit.h knows which events are
+ * listed. An entry has no text or title that people wrote, except a public room's name.
  */
 #pragma once
-#include "chat/permissions.h"
+#include "chat/account.h"
 #include "store/event_store.h"
-
-enum { AUDIT_PAGE = 100 };
 
 struct audit_entry {
     uint64_t number;
     int64_t at_ms;
     enum event_kind kind; /* EVENT_CREDENTIAL_ENDED is always about an invitation */
-    struct sender_id by, account;
-    uint32_t retention_s; /* of EVENT_RETENTION_SET */
-    enum role role;       /* that the event gives, if it gives one */
+    struct sender_id by;
+    struct sender_id account;    /* the subject, a removed message's author, or zeros */
+    char room[ROOM_MAX + 1];     /* its key, or empty */
+    bool is_direct;              /* the room; only audit_read sets it */
+    uint32_t retention_s;        /* that the event sets, if it sets one */
+    enum role role;              /* that the event gives, if it gives one */
+    enum sign_in_rule rule;      /* of EVENT_SIGN_IN_RULE_SET */
+    enum sign_in_way way;        /* of EVENT_SESSION_BEGAN */
+    char client[CLIENT_MAX + 1]; /* the same; empty after an import, and `way` is unknown then */
 };
 
-struct audit {
-    uint64_t next; /* reading goes on below this number; 0 = at the newest, or at the end */
-    size_t count;
-    struct audit_entry entries[AUDIT_PAGE];
-};
-
-/* Adds entries until the page is full, the history ends or clock_ns passes the deadline. Returns 0,
- * ERR_DATA, or ERR_DENIED unless the principal is an administrator. Any thread. */
-int audit_read(struct audit *audit, struct event_reader *reader, const struct principal *principal,
-               uint64_t deadline_ns);
+/* Describes the event with this number. The caller checks who may see that. Returns 0 or an error
+ * of the reader. */
+int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uint64_t number);

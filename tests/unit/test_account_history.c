@@ -7,7 +7,8 @@
 #include "base/json.h"
 #include "chat/account_rules.h"
 #include "chat/event_json.h"
-#include "store/audit.h"
+#include "projections/audit.h"
+#include "projections/replay.h"
 #include "store/read_all.h"
 
 enum { PEOPLE = 6, STEPS = 1800, SEEDS = 6 };
@@ -492,14 +493,18 @@ static void the_stored_form_has_every_member(void **state)
 
 /* ---- the audit log ---- */
 
-static int read_audit(struct fixture *fixture, struct audit *audit, unsigned person,
-                      uint64_t deadline_ns)
+static int read_audit(struct fixture *fixture, struct audit *audit, unsigned person)
 {
     struct principal principal = principal_of(account_of_person(&fixture->chat, person));
     store_the_rest(fixture);
     struct event_reader *reader = begin_reading(fixture);
-    audit->count = 0;
-    int rv = audit_read(audit, reader, &principal, deadline_ns);
+    struct projections projections;
+    projections_init(&projections);
+    assert_int_equal(
+        replay_events(&(struct replay){.projections = &projections, .reader = reader}, SIZE_MAX),
+        0);
+    int rv = audit_read(audit, &projections, reader, &principal);
+    projections_close(&projections);
     event_reader_close(reader);
     return rv;
 }
@@ -520,7 +525,7 @@ static void the_audit_log_has_what_administrators_did(void **state)
     struct fixture *fixture = *state;
     struct audit audit = {.next = 0};
     begin_team(fixture);
-    assert_int_equal(read_audit(fixture, &audit, OLA, UINT64_MAX), ERR_DENIED);
+    assert_int_equal(read_audit(fixture, &audit, OLA), ERR_DENIED);
     uint64_t link = must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
                              invitation_body(fixture, LATER_MS, 2, "admin"));
     must_act(fixture, PER, EVENT_ACCOUNT_CREATED, PER, joining_body("admin", KARI, link));
@@ -529,7 +534,7 @@ static void the_audit_log_has_what_administrators_did(void **state)
     must_act(fixture, OLA, EVENT_MESSAGE_SENT, OLA, "bye");
     must_act(fixture, OLA, EVENT_CREDENTIAL_ENDED, OLA, body_of("%" PRIu64, session));
     must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, OLA, "");
-    assert_int_equal(read_audit(fixture, &audit, KARI, UINT64_MAX), 0);
+    assert_int_equal(read_audit(fixture, &audit, KARI), 0);
     assert_int_equal(audit.count, sizeof expected / sizeof *expected);
     assert_int_equal(audit.next, 0);
     for (size_t i = 0; i < audit.count; i++) {
@@ -542,7 +547,7 @@ static void the_audit_log_has_what_administrators_did(void **state)
     }
 }
 
-static void the_audit_log_goes_on_after_a_full_page_and_a_deadline(void **state)
+static void the_audit_log_goes_on_after_a_full_page(void **state)
 {
     struct fixture *fixture = *state;
     struct audit audit = {.next = 0};
@@ -551,11 +556,11 @@ static void the_audit_log_goes_on_after_a_full_page_and_a_deadline(void **state)
         must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
     while (fixture->count < 1100)
         must_act(fixture, OLA, EVENT_MESSAGE_SENT, OLA, "hello");
-    const size_t counts[] = {0, AUDIT_PAGE, 3};
-    for (size_t page = 0; page < 3; page++) {
-        assert_int_equal(read_audit(fixture, &audit, KARI, 0), 0);
+    const size_t counts[] = {AUDIT_PAGE, 3};
+    for (size_t page = 0; page < 2; page++) {
+        assert_int_equal(read_audit(fixture, &audit, KARI), 0);
         assert_int_equal(audit.count, counts[page]);
-        assert_int_equal(audit.next == 0, page == 2);
+        assert_int_equal(audit.next == 0, page == 1);
     }
 }
 
@@ -658,7 +663,7 @@ int main(void)
         STORE_TEST(the_name_of_the_team_is_kept_beside_the_push_key),
         cmocka_unit_test(the_stored_form_has_every_member),
         STORE_TEST(the_audit_log_has_what_administrators_did),
-        STORE_TEST(the_audit_log_goes_on_after_a_full_page_and_a_deadline),
+        STORE_TEST(the_audit_log_goes_on_after_a_full_page),
         STORE_TEST(a_kept_store_with_every_kind_has_the_same_accounts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "api/access.h"
-#include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -35,7 +34,7 @@ bool list_is_for_admin(struct request_context *ctx)
                       chat_rejection_message(CHAT_FORBIDDEN));
 }
 
-enum { AUDIT_SLICE_MS = 100, AUDIT_SLICES_MAX = 50, FOLDED_MAX = 32 * 1024 };
+enum { FOLDED_MAX = 32 * 1024 };
 
 static void add(struct list *list, const struct account *account, const struct credential *link)
 {
@@ -182,56 +181,66 @@ struct slice list_login(const struct accounts *accounts, const struct sender_id 
 
 /* ---- the audit log ---- */
 
+struct sender_id list_maker(const struct request_context *ctx, const struct account *bot)
+{
+    const struct credential *token = account_first(bot, CREDENTIAL_TOKEN);
+    struct audit_entry entry = {.number = 0};
+    if (token == NULL || event_reader_begin(ctx->thread->reader, NULL) != 0) return entry.by;
+    (void)audit_entry_read(&entry, ctx->thread->reader, token->number);
+    event_reader_end(ctx->thread->reader);
+    return entry.by;
+}
+
+struct list list_bots_of(const struct request_context *ctx, const struct sender_id *person)
+{
+    struct list list = list_bots(ctx->accounts);
+    size_t count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        struct sender_id maker = list_maker(ctx, list.items[i].account);
+        if (sender_id_equal(&maker, person)) list.items[count++] = list.items[i];
+    }
+    list.count = count;
+    return list;
+}
+
+bool list_read_audit(const struct request_context *ctx, struct audit *audit)
+{
+    struct web_thread *thread = ctx->thread;
+    if (event_reader_begin(thread->reader, NULL) != 0) return false;
+    int rv = audit_read(audit, &thread->projections, thread->reader, &ctx->caller.principal);
+    event_reader_end(thread->reader);
+    return rv == 0;
+}
+
 struct reading {
     struct request_context *ctx;
     struct audit audit;
-    int status;
-    unsigned slices;
     void (*on_read)(void *owner, const struct audit *audit);
     void *owner;
 };
 
-static void read_slice(void *owner, struct event_reader *reader, int status)
+/* A log that lacks its newest entries would mislead. */
+static void on_projected(void *owner, int status)
 {
     struct reading *reading = owner;
-    uint64_t deadline_ns = clock_ns() + (uint64_t)AUDIT_SLICE_MS * 1000000;
-    if (status == 0)
-        status = audit_read(&reading->audit, reader, &reading->ctx->caller.principal, deadline_ns);
-    reading->status = status;
-    reading->slices++;
-}
-
-static void go_on(void *owner)
-{
-    struct reading *reading = owner;
-    struct request_context *ctx = reading->ctx;
-    bool is_over = reading->status != 0 || reading->audit.count == AUDIT_PAGE ||
-                   (reading->slices > 0 && reading->audit.next == 0) ||
-                   reading->slices == AUDIT_SLICES_MAX || ctx->conn == NULL;
-    if (!is_over) {
-        reading->status = background_search(ctx->thread->background, context_client(ctx),
-                                            read_slice, go_on, reading);
-        if (reading->status == 0) return;
-    }
-    context_update(ctx);
-    reading->on_read(reading->owner, reading->status == 0 ? &reading->audit : NULL);
+    context_update(reading->ctx);
+    bool is_read = status == 0 && list_read_audit(reading->ctx, &reading->audit);
+    reading->on_read(reading->owner, is_read ? &reading->audit : NULL);
     mem_free(reading);
 }
 
 static void on_barrier(void *owner, int status)
 {
+    struct reading *reading = owner;
     (void)status; /* without a majority, the log is shown as far as this node has it */
-    go_on(owner);
+    web_thread_await_projections(reading->ctx->thread, on_projected, reading);
 }
 
-void list_audit(struct request_context *ctx, uint64_t before,
+void list_audit(struct request_context *ctx, enum audit_list list, uint64_t before,
                 void (*on_read)(void *owner, const struct audit *audit), void *owner)
 {
     struct reading *reading = mem_new(sizeof *reading);
-    reading->ctx = ctx;
-    reading->audit.next = before;
-    reading->on_read = on_read;
-    reading->owner = owner;
+    *reading = (struct reading){ctx, {.list = list, .next = before}, on_read, owner};
     web_thread_barrier(ctx->thread, on_barrier, reading);
 }
 
@@ -247,7 +256,18 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
         [EVENT_PICTURE_SET] = {"removed the picture of ", ""},
         [EVENT_PUSH_KEY_MADE] = {"made the key for push notifications", NULL},
         [EVENT_TEAM_NAMED] = {"changed the team's name", NULL},
-        [EVENT_SIGN_IN_RULE_SET] = {"changed the rule for signing in", NULL},
+        [EVENT_SIGN_IN_RULE_SET] = {"set the rule for signing in to ", NULL},
+        [EVENT_SESSION_BEGAN] = {"signed in", NULL},
+        [EVENT_PASSWORD_SET] = {"chose a password", NULL},
+        [EVENT_IDENTITY_LINKED] = {"linked an identity of the provider", NULL},
+        [EVENT_TOKEN_SET] = {"made a token", NULL},
+        [EVENT_FACTOR_SET] = {"set up a second factor", NULL},
+        [EVENT_FACTOR_ENDED] = {"removed the second factor of ", ""},
+        [EVENT_PROVIDER_REFUSED] = {"lost access through the provider", NULL},
+        [EVENT_MESSAGE_REMOVED] = {"removed a message of ", " in "},
+        [EVENT_MEMBERS_ADDED] = {"added ", " to "},
+        [EVENT_ROOM_DELETED] = {"deleted ", NULL},
+        [EVENT_ROOM_RETENTION_SET] = {"set ", NULL},
         [EVENT_ROLE_SET] = {"made ", " a member"},
         [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
         [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},
@@ -269,6 +289,30 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
     }
 }
 
+/* Administrators may not know the titles of private rooms. */
+static void add_room(struct buf *out, const struct audit_entry *entry)
+{
+    if (room_is_private(slice_from(entry->room)))
+        buf_add(out, slice_from(entry->is_direct ? "a direct conversation" : "a private room"));
+    else
+        buf_printf(out, "#%s", entry->room);
+}
+
+static void add_details(struct buf *out, const struct audit_entry *entry)
+{
+    static const char *const ways[WAYS] = {"with a password", "through the provider",
+                                           "through the proxy"};
+    bool is_for_room = entry->kind == EVENT_ROOM_RETENTION_SET;
+    if (entry->room[0] != '\0') add_room(out, entry);
+    if (entry->client[0] != '\0') buf_printf(out, " %s (%s)", ways[entry->way], entry->client);
+    if (entry->kind == EVENT_SIGN_IN_RULE_SET) buf_add(out, slice_from(rule_names[entry->rule]));
+    if (is_for_room) buf_add(out, slice_of(" to keep messages "));
+    if (is_for_room && entry->retention_s == RETENTION_DEFAULT)
+        buf_add(out, slice_of("as long as the chat"));
+    else if (is_for_room || entry->kind == EVENT_RETENTION_SET)
+        retention_add_words(out, entry->retention_s);
+}
+
 void list_add_sentence(struct buf *out, const struct accounts *accounts,
                        const struct audit_entry *entry)
 {
@@ -278,10 +322,9 @@ void list_add_sentence(struct buf *out, const struct accounts *accounts,
     buf_add(out, list_login(accounts, &entry->by));
     buf_add_char(out, ' ');
     buf_add(out, slice_from(words[0]));
-    if (entry->kind == EVENT_RETENTION_SET) retention_add_words(out, entry->retention_s);
-    bool is_visitor = account == NULL && entry->kind == EVENT_PURGE_BEGAN;
     if (words[1] != NULL)
-        buf_add(out, is_visitor ? slice_of("a sender without an account")
-                                : list_login(accounts, &entry->account));
+        buf_add(out, account == NULL ? slice_of("a sender without an account")
+                                     : list_login(accounts, &entry->account));
     buf_add(out, slice_from(words[1]));
+    add_details(out, entry);
 }

@@ -4,7 +4,7 @@
 #pragma once
 #include "api/context.h"
 #include "base/fields.h"
-#include "store/audit.h"
+#include "projections/audit.h"
 
 /* These respond and return false unless the caller of the API may read such a list. */
 bool list_is_for_person(struct request_context *ctx);
@@ -49,9 +49,16 @@ enum sign_in_way list_way(const struct account *account);
 /* The login or bot's name of an account, or words for one that has none. */
 struct slice list_login(const struct accounts *accounts, const struct sender_id *id);
 
-/* Reads a page of the audit log below the number `before`, or the newest one for 0. Calls on_read
- * later, with NULL if the history is busy or cannot be read. */
-void list_audit(struct request_context *ctx, uint64_t before,
+/* The id of whoever made the bot's token, or zeros if that is not known. */
+struct sender_id list_maker(const struct request_context *ctx, const struct account *bot);
+/* The active bots whose tokens this person has made, and so may still have. */
+struct list list_bots_of(const struct request_context *ctx, const struct sender_id *person);
+
+/* Reads a page of the audit log, as far as this thread has it. Returns false if that fails. */
+bool list_read_audit(const struct request_context *ctx, struct audit *audit);
+/* Waits for the newest events, and reads a page below the number `before`, or the newest one for 0.
+ * Calls on_read later, with NULL if the history is busy or cannot be read. */
+void list_audit(struct request_context *ctx, enum audit_list list, uint64_t before,
                 void (*on_read)(void *owner, const struct audit *audit), void *owner);
 /* Appends what happened as a sentence: "kari deactivated ola." */
 void list_add_sentence(struct buf *out, const struct accounts *accounts,

@@ -65,6 +65,17 @@ static void add_secret(struct buf *body, const struct task *task)
     json_add_text(body, "url", buf_slice(&link));
 }
 
+static void add_bots_of(struct buf *body, const struct request_context *ctx,
+                        const struct sender_id *person)
+{
+    struct list list = list_bots_of(ctx, person);
+    json_open_array(body, "bots");
+    for (size_t i = 0; i < list.count; i++)
+        json_add_text(body, NULL, slice_from(list.items[i].account->login));
+    buf_add_char(body, ']');
+    mem_free(list.items);
+}
+
 /* Responds with the secret that the task has made, or else with the person that it is about. */
 void reply_account(struct request_context *ctx, const struct task *task)
 {
@@ -77,6 +88,7 @@ void reply_account(struct request_context *ctx, const struct task *task)
         add_person(body, account);
     else
         json_add_bool(body, "done", true);
+    if (task->action == &action_deactivate) add_bots_of(body, ctx, &task->account);
     if (task->action == &action_sign_in)
         cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(task->login),
                          config_is_secure(ctx->thread->config));
@@ -102,7 +114,8 @@ void handle_sessions(struct request_context *ctx, const struct http_request *req
     buf_add(body, slice_of("\"sessions\":["));
     for (size_t i = 0; i < account->credentials_count; i++) {
         const struct credential *session = &account->credentials[i];
-        if (session->kind != CREDENTIAL_SESSION || !directory_accepts(&directory, account, session))
+        if (session->kind != CREDENTIAL_SESSION ||
+            directory_standing(&directory, account, session) == STANDING_ENDED)
             continue;
         json_open(body, NULL);
         add_credential(body, session);
@@ -134,11 +147,8 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
 }
 
 /* Reads the parameter "before", which is 0 for the first page. Responds if it returns false. */
-static bool read_before(struct request_context *ctx, const struct http_request *request,
-                        uint64_t *before)
+static bool read_before(struct request_context *ctx, const struct params *query, uint64_t *before)
 {
-    static const struct field fields[] = {{.name = "before"}, {0}};
-    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
     if (query == NULL) return false;
     struct slice value = params_get(query, "before");
     *before = 0;
@@ -161,7 +171,10 @@ static void end_page(struct request_context *ctx, struct buf *body, uint64_t nex
 void handle_invitations(struct request_context *ctx, const struct http_request *request)
 {
     uint64_t before;
-    if (!list_is_for_admin(ctx) || !read_before(ctx, request, &before)) return;
+    if (!list_is_for_admin(ctx) ||
+        !read_before(ctx, input_query(ctx, request, FIELDS({.name = "before"}), QUERY_STRICT),
+                     &before))
+        return;
     struct directory directory = web_thread_directory(ctx->thread);
     struct list list = list_invitations(&directory);
     struct buf *body = context_begin_json(ctx);
@@ -204,7 +217,10 @@ static void on_audit(void *owner, const struct audit *audit)
         json_add_time(body, "at", entry->at_ms);
         json_add_text(body, "type", event_kinds[entry->kind].type);
         json_add_text(body, "by", list_login(ctx->accounts, &entry->by));
-        json_add_text(body, "account", list_login(ctx->accounts, &entry->account));
+        bool has_nobody =
+            entry->room[0] != '\0' && accounts_find(ctx->accounts, &entry->account) == NULL;
+        json_add_text(body, "account",
+                      has_nobody ? slice_of("") : list_login(ctx->accounts, &entry->account));
         json_add_text(body, "text", buf_slice(&text));
         buf_add_char(body, '}');
     }
@@ -213,7 +229,12 @@ static void on_audit(void *owner, const struct audit *audit)
 
 void handle_audit(struct request_context *ctx, const struct http_request *request)
 {
+    static const struct field fields[] = {
+        {.name = "before"}, {"list", .type = FIELD_CHOICE, .choices = "changes sign-ins"}, {0}};
     uint64_t before;
-    if (list_is_for_admin(ctx) && read_before(ctx, request, &before))
-        list_audit(ctx, before, on_audit, ctx);
+    if (!list_is_for_admin(ctx)) return;
+    const struct params *query = input_query(ctx, request, fields, QUERY_STRICT);
+    if (!read_before(ctx, query, &before)) return;
+    bool wants_sign_ins = slice_is(params_get(query, "list"), "sign-ins");
+    list_audit(ctx, wants_sign_ins ? AUDIT_SIGN_INS : AUDIT_CHANGES, before, on_audit, ctx);
 }

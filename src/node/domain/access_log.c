@@ -48,3 +48,22 @@ void access_log_event(const struct event *event, const struct accounts *before)
     clock_add_rfc3339(&facts, event->at_ms, false);
     log_each("access changed", "event=%.*s", (int)facts.len, facts.at);
 }
+
+void access_log_entry(const struct audit_entry *entry)
+{
+    char room[LOG_LINE_MAX / 2];
+    LOCAL_BUF(facts, LOG_LINE_MAX);
+    buf_add(&facts, event_kinds[entry->kind].type);
+    buf_add(&facts, slice_of(" by="));
+    buf_add_hex(&facts, &entry->by, sizeof entry->by);
+    if (!sender_id_equal(&entry->account, &(struct sender_id){{0}})) {
+        buf_add(&facts, slice_of(" account="));
+        buf_add_hex(&facts, &entry->account, sizeof entry->account);
+    }
+    if (entry->room[0] != '\0')
+        buf_printf(&facts, " room=%s", log_quote(room, sizeof room, slice_from(entry->room)));
+    if (entry->client[0] != '\0') buf_printf(&facts, " way=%s", way_names[entry->way]);
+    buf_printf(&facts, " number=%" PRIu64 " at=", entry->number);
+    clock_add_rfc3339(&facts, entry->at_ms, false);
+    log_each("audit", "event=%.*s", (int)facts.len, facts.at);
+}

@@ -6,7 +6,9 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/reserve.h"
+#include "node/domain/access_log.h"
 #include "node/loop.h"
+#include "projections/audit.h"
 #include "projections/checkpoint.h"
 #include "projections/replay.h"
 #include "store/wipe.h"
@@ -57,10 +59,22 @@ static void check_loaded(struct projector *projector, struct event_reader *reade
     projector->step.is_checked = true;
 }
 
+struct stepping {
+    struct projector *projector;
+    struct event_reader *reader;
+};
+
 static bool on_event(void *owner, const struct event *event, struct slice bytes)
 {
-    struct projector *projector = owner;
+    const struct stepping *stepping = owner;
+    struct projector *projector = stepping->projector;
     struct projections_msg *msg = projector->step.msg;
+    struct audit_entry entry;
+    /* A new node does not log the whole history. */
+    if (event->number > projector->known && audit_has(&projector->step.projections, event) &&
+        clock_wall_ms() - event->at_ms < DAY_IN_MS &&
+        audit_entry_read(&entry, stepping->reader, event->number) == 0)
+        access_log_entry(&entry);
     if (event->number > projector->known &&
         projections_may_notify(&projector->step.projections, event) &&
         clock_wall_ms() - event->at_ms < FRESH_MS)
@@ -78,7 +92,7 @@ static uint64_t step(void *owner, struct event_reader *reader)
                                          .reader = reader,
                                          .news = &projector->step.news,
                                          .on_event = on_event,
-                                         .owner = projector},
+                                         .owner = &(struct stepping){projector, reader}},
                         last - number < STEP_EVENTS ? last - number : STEP_EVENTS);
     return projector->step.projections.number;
 }

@@ -1,0 +1,88 @@
+#include "projections/audit.h"
+
+#include "chat/room.h"
+
+/* ---- writing ---- */
+
+/* A purge has one entry, and none for each of its removals. */
+static bool is_purged(const struct projecting *p)
+{
+    struct audit_row key = {.list = AUDIT_PURGES, .person = short_id(&p->about->sender_id)};
+    const struct audit_row *newest = tree_first(&p->tables[TABLE_AUDIT], &key, 2);
+    return newest != NULL && ~newest->order > p->about->number;
+}
+
+static bool is_audited_change(const struct projecting *p)
+{
+    const struct event *event = p->event;
+    switch ((int)event->kind) {
+    case EVENT_MESSAGE_REMOVED:
+        return !sender_id_equal(&event->sender_id, &p->about->sender_id) && !is_purged(p);
+    case EVENT_MEMBERS_ADDED: /* by the operator, who has a name in events */
+        return event->sender.len > 0 && room_is_private(event->room);
+    case EVENT_PICTURE_SET: return !sender_id_equal(&event->sender_id, &event->account);
+    case EVENT_CREDENTIAL_ENDED: return p->about->kind == EVENT_INVITATION_MADE;
+    case EVENT_ACCOUNTS_ENABLED:
+    case EVENT_ACCOUNT_CREATED:
+    case EVENT_PUSH_KEY_MADE:
+    case EVENT_FACTOR_ENDED:
+    case EVENT_PROVIDER_REFUSED: return true;
+    default: return event_kinds[event->kind].author == BY_ADMIN;
+    }
+}
+
+static bool is_about_signing_in(const struct event *event)
+{
+    enum event_kind kind = event->kind;
+    return (kind == EVENT_SESSION_BEGAN || kind == EVENT_PASSWORD_SET || kind == EVENT_TOKEN_SET ||
+            kind == EVENT_IDENTITY_LINKED || kind == EVENT_FACTOR_SET) &&
+           sender_id_equal(&event->sender_id, &event->account);
+}
+
+static void add_row(struct projecting *p, enum audit_list list, uint64_t person)
+{
+    tree_open(&p->tables[TABLE_AUDIT], &(struct audit_row){list, person, ~p->event->number});
+}
+
+void project_audit(struct projecting *p)
+{
+    const struct event *event = p->event;
+    struct sender_id purged;
+    if (is_message(event)) return;
+    if (is_audited_change(p)) add_row(p, AUDIT_CHANGES, ANYBODY);
+    if (is_about_signing_in(event)) add_row(p, AUDIT_SIGN_INS, ANYBODY);
+    if (event->kind == EVENT_RESET_LINK_MADE) add_row(p, AUDIT_RESETS, short_id(&event->account));
+    if (event->kind == EVENT_PURGE_BEGAN && slice_to_bytes(event->body, &purged, sizeof purged))
+        add_row(p, AUDIT_PURGES, short_id(&purged));
+}
+
+/* ---- reading ---- */
+
+bool audit_has(const struct projections *projections, const struct event *event)
+{
+    struct audit_row key = {.list = is_about_signing_in(event) ? AUDIT_SIGN_INS : AUDIT_CHANGES,
+                            .order = ~event->number};
+    return !is_message(event) && tree_find(&projections->tables[TABLE_AUDIT], &key) != NULL;
+}
+
+int audit_read(struct audit *audit, const struct projections *projections,
+               struct event_reader *reader, const struct principal *principal)
+{
+    bool is_own = audit->list == AUDIT_RESETS;
+    if (!is_own && !principal_is_admin(principal)) return ERR_DENIED;
+    struct audit_row key = {audit->list, is_own ? short_id(&principal->id) : ANYBODY,
+                            ~(audit->next - 1)};
+    struct tree_range range = tree_range(&projections->tables[TABLE_AUDIT], &key, 2);
+    const struct audit_row *row;
+    for (audit->count = 0; (row = tree_next(&range)) != NULL && audit->count < AUDIT_PAGE;) {
+        struct audit_entry *entry = &audit->entries[audit->count++];
+        struct room_id id;
+        int rv = audit_entry_read(entry, reader, ~row->order);
+        if (rv != 0) return rv;
+        room_id_of(&id, slice_from(entry->room));
+        const struct room_row *room = projections_room(projections, short_id(&id));
+        entry->is_direct = room != NULL && room->is_direct;
+    }
+    audit->next = row == NULL ? 0 : audit->entries[AUDIT_PAGE - 1].number;
+    return 0;
+}
