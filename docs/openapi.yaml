@@ -1305,6 +1305,23 @@ paths:
       summary: End a person's access
       security: *managers
       responses: *account
+  /api/accounts/{login}/successor:
+    parameters: *login
+    post:
+      tags: [Accounts]
+      operationId: addSuccessor
+      summary: Add a person to a private room that has no active people
+      description: |
+        Needs the cluster's secret, and data format 4. 409 `ambiguous_room` names the keys of such rooms with this title.
+      security: *managers
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [room], properties: {room: {type: string, description: A key or a title}}}
+      responses:
+        '200': {$ref: '#/components/responses/Key'}
+        default: {$ref: '#/components/responses/Error'}
   /api/accounts/{login}/activate:
     parameters: *login
     post:
@@ -1322,6 +1339,7 @@ paths:
       description: |
         With `unclaimed`, makes the first link of an imported person. That needs the cluster's secret.
         Errors: 409 `claimed` if the person has signed in, and 409 `has_link` if a link still works.
+        403 `forbidden` for your own account.
       security: *managers
       requestBody:
         content:
@@ -1522,9 +1540,11 @@ paths:
     get:
       tags: [Accounts]
       operationId: readAudit
-      summary: What administrators did
+      summary: Who did what
       security: *managers
-      parameters: [{name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}]
+      parameters:
+        - {name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}
+        - {name: list, in: query, schema: {type: string, enum: [changes, sign-ins], default: changes}}
       responses:
         '200':
           description: The newest first
@@ -2088,6 +2108,7 @@ components:
         status_expires_at: *time
         signed_in_at: {type: string, format: date-time, description: When the last session began}
         reset_at: {type: string, format: date-time, description: When the last reset link was made}
+        bots: {type: array, items: *text, description: 'After a deactivation: the bots whose tokens this person made'}
     Unread:
       type: object
       required: [rooms, number, pending]
@@ -2164,7 +2185,7 @@ components:
               at: *time
               type: {type: string, description: The kind of event (formats.md)}
               by: *text
-              account: *text
+              account: {type: string, description: Whom it is about. Empty for an entry about a room alone}
               text: {type: string, description: The same as a sentence}
         next: *count_or_null
     Status:
@@ -2256,6 +2277,7 @@ components:
             http: {type: string, description: Its URL for browsers}
             address: *private
             data_dir: *private
+            old_secret: {type: boolean, description: "Its secret's file has a second line. Private; absent otherwise"}
             reserves:
               type: array
               description: The room that backups and exports must leave on each of its disks

@@ -25,7 +25,7 @@ extern const struct action action_follow, action_show_following;
 
 /* room_actions.c */
 extern const struct action action_create_room, action_open_direct, action_change_room,
-    action_add_members, action_remove_member;
+    action_add_members, action_add_successor, action_remove_member;
 /* deleting.c: for administrators. Without the field "confirm" they only count. */
 extern const struct action action_retain, action_retain_room, action_show_retention,
     action_show_room_retention, action_delete_room, action_purge;

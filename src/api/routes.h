@@ -167,6 +167,8 @@
       action_activate, reply_account)                                                             \
     X(ROUTE_RESET_LINK, "/api/accounts/:login/reset", ROUTE_WRITES, FOR_ACCOUNTS,                 \
       action_make_reset_link, reply_account)                                                      \
+    X(ROUTE_SUCCESSOR, "/api/accounts/:login/successor", ROUTE_WRITES, FOR_ACCOUNTS,              \
+      action_add_successor, reply_room)                                                           \
     X(ROUTE_INVITE, "/api/invitations", ROUTE_WRITES, FOR_ACCOUNTS, action_invite, reply_account) \
     X(ROUTE_INVITATION, "/api/invitations/:number", ROUTE_DELETES, FOR_ACCOUNTS, action_revoke,   \
       reply_account)                                                                              \

@@ -139,15 +139,17 @@ test('changing the password offers to revoke the token', limit, async () => {
   assert.equal((await ask(node, 'GET /api/me', token)).status, 401);
 });
 
-test('status mentions a second line of the secret, and sessions outlive that line', limit, async () => {
+test('status mentions a second line of the secret, and only cookies need that line', limit, async () => {
   const status = async () => (await cluster.cli(['status', '-o', 'table'])).out;
   const old = fs.readFileSync(cluster.secretFile, 'utf8'), fresh = `${'n3w-'.repeat(10)}\n`;
-  for (const [lines, isMentioned] of [[fresh + old, true], [fresh, false], [old, false]]) {
+  const { cookie } = await new Guest(node).signIn('kari');
+  for (const [lines, isMentioned] of [[fresh + old, true], [fresh, false]]) {
     await node.stop();
     fs.writeFileSync(cluster.secretFile, lines);
     await node.start().ready();
     assert.equal(/second line of its secret/.test(await status()), isMentioned);
     await must(node, 'GET /api/me', kari);
+    assert.equal((await new Guest(node, { cookie }).open('/-/settings')).path, isMentioned ? '/-/settings' : '/-/sign-in');
   }
 });
 

@@ -343,6 +343,9 @@ describe('a cluster answers as described', () => {
     await operator('DELETE /api/accounts/{login}/picture', 200);
     await kari('POST /api/me/token', 201);
     await kari('DELETE /api/me/token', 200);
+    const { room } = await must(one, 'POST /api/rooms', session.token, { name: 'Left', private: true });
+    await must(one, `DELETE /api/rooms/${room}/members/kari`, session.token);
+    await operator('POST /api/accounts/{login}/successor', 200, { body: { room } });
     const { number } = await kari(`POST ${messages}`, 201, { body: { text: 'hello' } });
     assert.equal((await kari(`GET ${messages}`, 200)).messages.at(-1).login, 'kari');
     assert.equal((await operator('GET /api/events', 200, { query: `after=${number - 1}&wait=20s` })).login, 'kari');
@@ -354,7 +357,7 @@ describe('a cluster answers as described', () => {
     await operator('POST /api/bots', 201, { body: { name: 'alerts', read: true } });
     await operator('POST /api/accounts/{login}/role', 200, { body: { role: 'member' } });
     await operator('POST /api/accounts/{login}/reset', 201);
-    for (const list of ['accounts', 'invitations', 'bots', 'audit']) await operator(`GET /api/${list}`, 200);
+    for (const list of ['accounts', 'invitations', 'bots', 'audit', 'sign-in-rule']) await operator(`GET /api/${list}`, 200);
     for (const step of ['deactivate', 'activate', 'deactivate']) await operator(`POST /api/accounts/{login}/${step}`, 200);
     await operator('DELETE /api/invitations/{number}', 200, { params: { number: id } });
     for (const name of ['DELETE /api/bots/{name}', 'DELETE /api/accounts/{login}']) await operator(name, 200);
