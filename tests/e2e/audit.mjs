@@ -149,7 +149,7 @@ test('status mentions a second line of the secret, and only cookies need that li
     await node.start().ready();
     assert.equal(/second line of its secret/.test(await status()), isMentioned);
     await must(node, 'GET /api/me', kari);
-    assert.equal((await new Guest(node, { cookie }).open('/-/settings')).path, isMentioned ? '/-/settings' : '/-/sign-in');
+    assert.equal((await new Guest(node, { cookie }).open('/-/settings')).path.split('?')[0], isMentioned ? '/-/settings' : '/-/sign-in');
   }
 });
 
