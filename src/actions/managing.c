@@ -169,6 +169,7 @@ static void plan_make_reset_link(struct task *task)
 {
     const struct account *account = take_person(task);
     bool is_claim = params_flag(&task->params, "unclaimed");
+    bool ends_factor = params_flag(&task->params, "factor");
     uint64_t seconds = RESET_LINK_S;
     if (account == NULL) return;
     if (sender_id_equal(&account->id, &task->actor.id))
@@ -180,8 +181,12 @@ static void plan_make_reset_link(struct task *task)
     else if (!is_claim &&
              (params_has(&task->params, "replace") || params_has(&task->params, "expires_in")))
         task_fail(task, 400, "bad_body", NULL, "'replace' and 'expires_in' need 'unclaimed'.");
+    else if (ends_factor && task->actor.kind != PRINCIPAL_OPERATOR)
+        task_fail(task, 403, "forbidden", NULL, "'factor' needs the cluster's secret.");
     else if (!is_claim || take_claim(task, account, &seconds))
         task_add_credential(task, EVENT_RESET_LINK_MADE)->ends_ms = in_seconds(task, seconds);
+    /* The link comes first, so the old password alone never works. */
+    if (ends_factor && account->factor_number != 0) task_add(task, EVENT_FACTOR_ENDED);
 }
 
 /* ---- bots ---- */
@@ -239,7 +244,7 @@ const struct action action_erase = {
 const struct action action_make_reset_link = {
     .access = ACTION_ADMIN,
     .fields = FIELDS({"unclaimed", .type = FIELD_FLAG}, {"replace", .type = FIELD_FLAG},
-                     {COUNT_FIELD("expires_in", INVITATION_MAX_S)}),
+                     {"factor", .type = FIELD_FLAG}, {COUNT_FIELD("expires_in", INVITATION_MAX_S)}),
     .target = "login",
     .needs_accounts = true,
     .plan = plan_make_reset_link};

@@ -7,6 +7,7 @@
 #include "chat/room.h"
 #include "cli/admin.h"
 #include "cli/claim_links.h"
+#include "cli/deleting.h"
 #include "cli/table.h"
 
 enum { ASK_MS = 10 * 1000, TEXT_MAX = 8192, OUT_MAX = 64 * 1024 * 1024, PASSWORD_MAX = 1024 };
@@ -36,6 +37,8 @@ static const struct option_spec accounts_options[] = {
     {.name = "data-dir",
      .argument = "DIR",
      .help = "With --imported: the import's, if not " CLAIM_DATA_DIR "."},
+    {.name = "factor", .help = "With reset: also remove the second factor."},
+    {.name = "yes", .help = "With require: do not ask for confirmation."},
     {.name = "name", .argument = "NAME", .help = "With add: the display name."},
     {.name = "password-stdin", .help = "With add: read the password from standard input."}};
 
@@ -70,7 +73,7 @@ static const struct account_verb verbs[] = {
     {"invite", "", "POST", "/api/invitations", "admin uses expires",
      .says = "Send this link to those whom you invite. It is not shown again."},
     {"add", "LOGIN", "POST", "/api/accounts", "admin name password-stdin", .says = "* is added."},
-    {"reset", "LOGIN", "POST", "/api/accounts/*/reset",
+    {"reset", "LOGIN", "POST", "/api/accounts/*/reset", "factor",
      .says = "* is signed out. This link sets a new password, and is valid for a day."},
     {"deactivate", "LOGIN", "POST", "/api/accounts/*/deactivate", .says = "* is deactivated."},
     {"activate", "LOGIN", "POST", "/api/accounts/*/activate", .says = "* can sign in again."},
@@ -225,6 +228,7 @@ static int make_body(const struct args *args, const struct account_verb *verb, s
     }
     if (verb == &invite_imported) json_add_bool(body, "unclaimed", true);
     if (args_has(args, "replace")) json_add_bool(body, "replace", true);
+    if (args_has(args, "factor")) json_add_bool(body, "factor", true);
     if (name != NULL) json_add_text(body, "name", slice_from(name));
     if (uses != 0) json_add_u64(body, "uses", uses);
     if (expires_ms != 0) json_add_u64(body, "expires_in", expires_ms / 1000);
@@ -273,12 +277,28 @@ static int check_options(const struct args *args, const struct account_verb *ver
     return 0;
 }
 
+static int require(const struct args *args)
+{
+    const char *name = args->words[1];
+    enum sign_in_rule rule;
+    if (check_options(args, &(struct account_verb){"require", .options = "yes"}) != 0 ||
+        (name != NULL && args_check_verb(args, "RULE") != 0))
+        return CLI_USAGE;
+    if (name != NULL && !rule_read(&rule, slice_from(name)))
+        return args_error(args, "rule '%s': must be any, second-factor or provider", name);
+    return proposal_run(args, &(struct proposal){.verb = "sign-in-rule",
+                                                 .field = "rule",
+                                                 .value = name,
+                                                 .done = name == NULL ? NULL : "The rule is set."});
+}
+
 static int run_accounts(const struct args *args)
 {
     const char *name = args->words_count == 0 ? "list" : args->words[0];
     const struct account_verb *verb = find_verb(args, name);
     struct admin admin = admin_of(args);
     LOCAL_BUF(body, TEXT_MAX);
+    if (strcmp(name, "require") == 0) return require(args);
     if (verb == NULL) return args_error(args, "unknown action '%s'", name);
     int code = check_words(args, verb);
     if (code == 0) code = check_options(args, verb);
@@ -304,13 +324,16 @@ const struct cli_command accounts_command = {
             "invite --imported prints login, name and link for each person from an import\n"
             "add LOGIN         adds a person with --password-stdin; see --admin and --name\n"
             "list              lists the people\n"
-            "reset LOGIN       signs the person out, and prints a link for a new password\n"
+            "reset LOGIN       signs the person out, and prints a link for a new password;\n"
+            "                  see --factor\n"
             "deactivate LOGIN  ends the person's sessions, token and invitations\n"
             "activate LOGIN    lets the person sign in again\n"
             "role LOGIN ROLE   makes the person an admin or a member\n"
             "erase LOGIN       erases a deactivated person's name and login for good\n"
             "successor LOGIN ROOM\n"
             "                  adds the person to a private room that has no active people\n"
+            "require [RULE]    shows or sets what signing in needs: any, second-factor or\n"
+            "                  provider. It says whom that affects, and asks first\n"
             "invitations       lists the open invitations\n"
             "revoke ID         revokes an invitation\n"
             "log               lists who did which of these, and who deleted what\n"

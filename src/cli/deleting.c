@@ -1,6 +1,8 @@
 /* The commands that delete many messages: `retention`, `delete-room` and `purge`. Each sends its
  * request twice: first to learn how much would go, and then with the confirmation.
  */
+#include "cli/deleting.h"
+
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/deletions.h"
@@ -17,13 +19,6 @@ static const struct option_spec retention_options[] = {
     ADMIN_OPTION_ROWS,
     YES_OPTION_ROW,
     {.name = "room", .argument = "ROOM", .help = "Only for this room."}};
-
-/* The path is /api/GROUP/NAME/VERB, or /api/VERB without a name. */
-struct deletion {
-    const char *group, *name, *verb;
-    const char *keep; /* the new retention time, or NULL */
-    const char *done; /* printed after success; NULL = the command only reads */
-};
 
 static bool is_bad(const char *argument)
 {
@@ -43,24 +38,24 @@ static void print_response(const struct cli *cli, const struct json *body)
 }
 
 /* Prints the node's summary, except after the confirmation. Returns an exit code. */
-static int request(struct admin *admin, const struct deletion *deletion, bool confirms)
+static int request(struct admin *admin, const struct proposal *proposal, bool confirms)
 {
     struct admin_call call = {.method = "GET"};
     LOCAL_RESPONSE(result);
     LOCAL_BUF(path, TEXT_MAX);
     LOCAL_BUF(body, TEXT_MAX);
     buf_add(&path, slice_of("/api"));
-    if (deletion->name != NULL) {
-        bool has_sign = deletion->name[0] == '#' && strcmp(deletion->group, "rooms") == 0;
-        buf_printf(&path, "/%s/", deletion->group);
-        text_escape_url(&path, slice_from(deletion->name + has_sign));
+    if (proposal->name != NULL) {
+        bool has_sign = proposal->name[0] == '#' && strcmp(proposal->group, "rooms") == 0;
+        buf_printf(&path, "/%s/", proposal->group);
+        text_escape_url(&path, slice_from(proposal->name + has_sign));
     }
-    buf_printf(&path, "/%s", deletion->verb);
+    buf_printf(&path, "/%s", proposal->verb);
     buf_add_char(&body, '{');
-    if (deletion->keep != NULL) json_add_text(&body, "keep", slice_from(deletion->keep));
+    if (proposal->value != NULL) json_add_text(&body, proposal->field, slice_from(proposal->value));
     json_add_bool(&body, "confirm", confirms);
     buf_add_char(&body, '}');
-    if (deletion->done != NULL)
+    if (proposal->done != NULL)
         call = (struct admin_call){.method = "POST", .body = buf_slice(&body)};
     if (confirms) call.if_unknown = "it is not known whether this was done: run it again";
     call.path = buf_slice(&path);
@@ -69,17 +64,17 @@ static int request(struct admin *admin, const struct deletion *deletion, bool co
     return code;
 }
 
-static int run(const struct args *args, const struct deletion *deletion)
+int proposal_run(const struct args *args, const struct proposal *proposal)
 {
     struct admin admin = admin_of(args);
-    if (is_bad(deletion->name))
+    if (is_bad(proposal->name))
         return args_error(args, "an argument is empty, too long or not UTF-8");
     int code = admin_open(&admin);
-    if (code == 0) code = request(&admin, deletion, false);
-    if (code == 0 && deletion->done != NULL) {
+    if (code == 0) code = request(&admin, proposal, false);
+    if (code == 0 && proposal->done != NULL) {
         if (!args_has(args, "yes")) code = cli_confirm(args->cli, admin.command);
-        if (code == 0) code = request(&admin, deletion, true);
-        if (code == 0) fprintf(args->cli->out, "%s\n", deletion->done);
+        if (code == 0) code = request(&admin, proposal, true);
+        if (code == 0) fprintf(args->cli->out, "%s\n", proposal->done);
     }
     return cli_finish(args->cli, code);
 }
@@ -97,22 +92,22 @@ static int run_retention(const struct args *args)
                           "--room also default",
                           keep);
     }
-    return run(args,
-               &(struct deletion){"rooms", room, "retention", .keep = keep,
-                                  .done = keep == NULL ? NULL : "The retention time is set."});
+    return proposal_run(
+        args, &(struct proposal){"rooms", room, "retention", "keep", keep,
+                                 .done = keep == NULL ? NULL : "The retention time is set."});
 }
 
 static int run_delete_room(const struct args *args)
 {
-    return run(args, &(struct deletion){"rooms", args->words[0], "delete",
-                                        .done = "The room is deleted."});
+    return proposal_run(args, &(struct proposal){"rooms", args->words[0], "delete",
+                                                 .done = "The room is deleted."});
 }
 
 static int run_purge(const struct args *args)
 {
     static const char done[] =
         "The messages are being deleted. 'livetea retention' says so until all are gone.";
-    return run(args, &(struct deletion){"senders", args->words[0], "purge", .done = done});
+    return proposal_run(args, &(struct proposal){"senders", args->words[0], "purge", .done = done});
 }
 
 #define SHARED_HELP                                                                            \

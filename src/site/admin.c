@@ -35,10 +35,11 @@ struct admin_page {
     struct form_view f;
     struct admin_tab tabs[TABS];
     struct admin_period periods[PERIODS];
+    struct form_choice rules[SIGN_IN_RULES];
     struct admin_row *rows;
     struct form_choice *keeps;
-    size_t tabs_count, periods_count, rows_count, keeps_count, purges;
-    struct slice words, uses, bot, sender, older, backup, team;
+    size_t tabs_count, periods_count, rows_count, keeps_count, rules_count, purges;
+    struct slice words, uses, bot, sender, older, backup, team, rule, rule_help;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
     bool is_backup_old;
@@ -84,6 +85,7 @@ static struct admin_row person_row(struct form_page *page, const struct account 
     else
         buf_printf(&page->text, "Last signed in%s: %.*s", ways[list_way(account)], (int)when.len,
                    when.at);
+    if (account->has_factor) buf_add(&page->text, slice_of(" · Has a second factor"));
     struct admin_row row = {.key = slice_from(account->login),
                             .title = account_name(account),
                             .detail.text = form_page_keep(page),
@@ -207,6 +209,23 @@ static void fill_deleting(struct form_page *page, struct admin_page *view)
     view->remark = "To delete a room, or to give it a time of its own, open its settings.";
 }
 
+/* ---- the sign-in rule ---- */
+
+static void fill_rule(struct form_page *page, struct admin_page *view)
+{
+    static const char *const titles[SIGN_IN_RULES] = {"A password", "A second factor",
+                                                      "Single sign-on"};
+    enum sign_in_rule rule = accounts_rule(page->ctx->accounts);
+    rule_add_summary(&page->text, page->ctx->accounts, rule);
+    view->rule_help = form_page_keep(page);
+    if (view->f.question.len > 0) view->rule = task_field(page->task, "rule");
+    for (view->rules_count = 0; view->rules_count < SIGN_IN_RULES; view->rules_count++) {
+        size_t i = view->rules_count;
+        view->rules[i] =
+            (struct form_choice){slice_from(rule_names[i]), slice_from(titles[i]), i == rule};
+    }
+}
+
 /* ---- the log ---- */
 
 static void fill_log(struct form_page *page, struct admin_page *view, const struct audit *audit)
@@ -255,7 +274,7 @@ static void respond(void *owner, const struct audit *audit)
                               .on_invitations = tab == TAB_INVITATIONS,
                               .on_bots = tab == TAB_BOTS,
                               .on_deleting = tab == TAB_DELETING,
-                              .on_log = tab >= TAB_LOG};
+                              .on_log = tab >= TAB_LOG && page->task == NULL};
     struct render render;
     memcpy(view.tabs, tabs, sizeof tabs);
     view.tabs[tab].current = "page";
@@ -264,6 +283,7 @@ static void respond(void *owner, const struct audit *audit)
     if (view.on_invitations) fill_invitations(page, &view);
     if (view.on_bots) fill_bots(page, &view);
     if (view.on_deleting) fill_deleting(page, &view);
+    if (tab == TAB_SIGN_INS) fill_rule(page, &view);
     if (view.on_log) fill_log(page, &view, audit);
     fill_backup(page, &view);
     form_page_render(page, &render);
@@ -274,8 +294,9 @@ static void respond(void *owner, const struct audit *audit)
 static void show(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
-    if (!accounts_is_admin(ctx->accounts, &ctx->caller.principal.id)) {
-        /* They have just given up their role, or their account. */
+    if (!accounts_is_admin(ctx->accounts, &ctx->caller.principal.id) ||
+        site_short_account(ctx) != NULL) {
+        /* They have just given up their role or their account, or set a rule that they miss. */
         form_page_redirect(page, slice_of("/"));
     } else if (tab_of(page) >= TAB_LOG && page->task == NULL) {
         list_audit(ctx, tab_of(page) == TAB_LOG ? AUDIT_CHANGES : AUDIT_SIGN_INS,
@@ -331,6 +352,7 @@ void handle_admin(struct request_context *ctx, const struct http_request *reques
         {"add-bot", &action_add_bot, NULL},
         {"remove-bot", &action_remove_bot, "The bot is removed."},
         {"retain", &action_retain, "Saved."},
+        {"require", &action_require, "The rule is set."},
         {"purge", &action_purge, "The messages are being deleted."},
         {"remove-picture", &action_remove_picture, "The picture is removed."},
         {0},

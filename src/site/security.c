@@ -85,9 +85,11 @@ static void show(struct form_page *page)
 {
     const struct accounts *accounts = page->ctx->accounts;
     const struct account *account = find_owner(page);
+    const struct report *report = page->ctx->thread->report;
     struct render render;
     if (account == NULL || !account_has_password(account)) {
-        form_page_redirect(page, page->back);
+        site_add_sign_in_path(&page->text, page->back);
+        form_page_redirect(page, form_page_keep(page));
         return;
     }
     enum chat_rejection shortfall = accounts_shortfall(accounts, account, accounts_rule(accounts));
@@ -105,6 +107,10 @@ static void show(struct form_page *page)
     view.at_code = page->task != NULL && form_page_blames(page, page->task->action, "code");
     if (view.at_code) view.password = task_field(page->task, "password");
     if (view.links) view.heading = "Single sign-on";
+    if (report != NULL && report->cluster.format < event_kinds[EVENT_FACTOR_SET].format) {
+        view.f.error = slice_from(chat_rejection_message(CHAT_NOT_YET));
+        view.has_form = view.enrols = false;
+    }
     if (view.enrols) fill_seed(page, &view);
     form_page_render(page, &render);
     security_render(&render, &view, NULL);

@@ -29,7 +29,7 @@ struct settings_page {
     struct settings_session *sessions;
     struct settings_reset *resets;
     size_t sessions_count, resets_count;
-    bool has_password, has_picture, may_link, by_proxy;
+    bool has_password, has_factor, has_picture, may_link, by_proxy;
     bool has_push, shows_text, hides_text;
 };
 
@@ -170,6 +170,7 @@ static void show(struct form_page *page)
     struct settings_page view = {.f = page->view,
                                  .login = slice_from(account->login),
                                  .name = account_name(account),
+                                 .has_factor = account->has_factor,
                                  .has_password = account_has_password(account)};
     view.may_link = view.has_password && view.f.provider.len > 0;
     if (slice_is(done, "password")) view.f.notice = slice_of("Your password is changed.");

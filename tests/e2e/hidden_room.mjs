@@ -4,6 +4,8 @@
 // Routes, pages, socket events and kinds of commands are read from the source, so new ones are
 // covered without a change here.
 //
+// The last tests send them with sessions that have lapsed, or fall short of the sign-in rule.
+//
 // KEY and TITLE in a request are placeholders. Such a request is sent for each real room and for a
 // made-up one, and the answers must be equal. An answer may repeat what the client has sent.
 import assert from 'node:assert/strict';
@@ -38,7 +40,7 @@ const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
 
 const mentions = '@outsider @former @boss @friend @robot';
 const listsPeople = /^\/(api\/(accounts|audit|rooms\/lobby\/members)|lobby\/members|-\/(admin|rooms\/lobby))\b/;
-const showsCounters = /^\/(metrics|cluster|-\/cluster)\b/;
+const alwaysDiffers = /^\/(metrics|cluster|-\/(cluster|security))\b/; // counters, or a new seed
 
 // The insider is present only in the hidden rooms, and the herald writes only in public ones.
 let cluster, node, endpoint, insider, herald, friend, outsiders, robot, rooms, secrets, prepared;
@@ -156,7 +158,7 @@ async function walkRoutes(who, methods) {
   const findings = [];
   for (const { method, pattern } of routes.filter(route => methods.includes(route.method))) {
     const isForm = method !== 'GET' && !pattern.startsWith('/api/');
-    const proof = who.page && !pattern.startsWith('/api/') ? { cookie: who.page.cookie } : { authorization: `Bearer ${who.token}` };
+    const proof = who.page && !(who.token && pattern.startsWith('/api/')) ? { cookie: who.page.cookie } : { authorization: `Bearer ${who.token}` };
     const requests = pathsOf(pattern, who).flatMap(where =>
       (method === 'GET' ? queries.map(query => [where + query, '']) : bodiesOf(where, who).map(body => [where, body])));
     for (const [where, content] of requests) {
@@ -166,8 +168,9 @@ async function walkRoutes(who, methods) {
         const { status, headers, text } = await request(node.url + fill(where, room).replace('TOKEN', robot.token),
           { method, body, agent, headers: { ...proof, ...(body ? type : {}) } });
         assert.ok(status < 500 && status !== 429, `${method} ${where}: ${status} ${text}`);
+        if (status < 300) who.opened?.add(pattern);
         return `${status} ${JSON.stringify({ ...headers, date: undefined, 'x-livetea-nonce': undefined })}\n${text}`;
-      }, { isComparable: !showsCounters.test(where), mayNameInsider: listsPeople.test(where) }));
+      }, { isComparable: !alwaysDiffers.test(where), mayNameInsider: listsPeople.test(where) }));
     }
   }
   return findings.map(finding => `${who.login}: ${finding}`);
@@ -301,4 +304,47 @@ test('only members have written into the hidden rooms', limit, async () => {
   });
   const hidden = history.filter(event => event.room.startsWith('~'));
   assert.deepEqual([...new Set(hidden.map(event => event.sender_id))].filter(id => id !== friend.id), [insider.id]);
+});
+
+// These need no session: they are public, for this machine, or take a bot's token.
+const forStrangers = /^\/(favicon|robots|livez|readyz|status|metrics|hooks\/|api\/(hooks\/|:method|uploads\/:ticket)|-\/sign-in)/;
+
+/* Walks all routes with the cookie and with the token, if there is one, and all socket events. */
+async function assertReadsNothing(who, ownPages) {
+  const opened = new Set(), callers = [{ ...who, opened, token: undefined }, ...who.token ? [{ ...who, opened, page: undefined }] : []];
+  secrets = new RegExp(`${secrets.source}|herald|prepared`, 'i');
+  assert.deepEqual(await asEach(callers, caller => walkRoutes(caller, Object.values(verbs))), []);
+  assert.deepEqual([...opened].filter(pattern => !forStrangers.test(pattern)), ownPages);
+  assert.deepEqual(await walkSockets(who, kinds), []);
+  assert.equal((await join(who, '/lobby')).reply.status, 'error');
+}
+
+test('a session or token that lacks a required second factor reads nothing', limit, async t => {
+  const setRule = rule => operate(cluster, 'POST /api/sign-in-rule', { rule, confirm: true });
+  t.after(() => setRule('any'));
+  await must(node, `PUT /api/rooms/${rooms[0].key}/members/boss`, insider.token);
+  await setRule('second-factor');
+  const boss = outsiders.at(-1);
+  await assertReadsNothing(boss, ['/-/security']);
+  await setRule('any');
+  assert.match((await join(boss, `/${rooms[0].key}`)).reply.status, /ok/, 'the session has not ended');
+});
+
+const fakeTime = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`).find(file => fs.existsSync(file));
+
+test('a lapsed session reads nothing', { ...limit, skip: !fakeTime && 'needs libfaketime' }, async () => {
+  const restart = async () => {
+    await node.stop();
+    await node.start(['--http-behind-proxy', 'true', '--http-public-url', node.url, '--http-user-header', 'X-User']).ready();
+  };
+  await restart();
+  const lapsed = { login: 'lapsed', page: await new Guest(node, { headers: { 'x-user': 'lapsed' } }).open('/') };
+  await operate(cluster, 'POST /api/accounts/lapsed/role', { role: 'admin' });
+  await must(node, `PUT /api/rooms/${rooms[0].key}/members/lapsed`, insider.token);
+  assert.equal((await join(lapsed, `/${rooms[0].key}`)).reply.status, 'ok');
+  node.env = { LD_PRELOAD: fakeTime, FAKETIME: '+25h', DONT_FAKE_MONOTONIC: '1', NO_FAKE_STAT: '1', FAKETIME_DISABLE_SHM: '1',
+    ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ''}:verify_asan_link_order=0` };
+  await restart();
+  assert.equal((await join(friend, '/lobby')).reply.status, 'ok', 'a page of this age can still join');
+  await assertReadsNothing(lapsed, []);
 });

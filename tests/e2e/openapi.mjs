@@ -387,6 +387,7 @@ describe('a cluster answers as described', () => {
     const operator = (name, status, body) => api.ask(one, name, status, { headers: { authorization: `Bearer ${team.token()}` }, body,
       params: { room: 'lobby', sender: 'kari' } });
     await kari(`POST ${messages}`, 201, { params: { room: 'lobby' }, body: { text: 'hello' } });
+    await operator('POST /api/sign-in-rule', 200, { rule: 'second-factor' });
     for (const where of ['/api/retention', '/api/rooms/{room}/retention']) {
       await operator(`POST ${where}`, 200, { keep: '90d', confirm: true });
       await operator(`GET ${where}`, 200);

@@ -27,6 +27,7 @@ static void add_person(struct buf *out, const struct account *account)
     json_add_text(out, "role", slice_from(role_names[account->role]));
     json_add_bool(out, "active", account->is_active);
     json_add_text(out, "signs_in_by", slice_from(way_names[list_way(account)]));
+    if (account->has_factor) json_add_bool(out, "second_factor", true);
     json_add_time(out, "created_at", account->created_ms);
     if (account->picture_number != 0) {
         json_add_key(out, "picture");
