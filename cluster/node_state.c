@@ -102,16 +102,10 @@ struct log_end node_log_end(const struct node *node)
 int node_event_at(const struct node *node, uint64_t number, struct event *event)
 {
     struct event_reader *reader;
-    struct event_meta meta;
-    int rv = event_reader_open(&reader, node->options.store, NULL);
+    int rv = event_reader_once(&reader, node->options.store, NULL);
     if (rv != 0) return rv;
-    rv = event_reader_begin(reader, &meta);
-    if (rv == 0) {
-        rv = event_reader_get(reader, number, event, NULL);
-        event->room = event->sender = event->body =
-            slice_make(NULL, 0); /* these point into the store until event_reader_end */
-        event_reader_end(reader);
-    }
+    rv = event_reader_get(reader, number, event, NULL);
+    event->room = event->sender = event->body = slice_make(NULL, 0); /* they point into the store */
     event_reader_close(reader);
     return rv;
 }

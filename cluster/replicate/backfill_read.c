@@ -51,10 +51,11 @@ static bool keep(void *owner, const struct event *event, struct slice bytes)
     return true;
 }
 
-static int read_events(struct read *read, struct event_reader *reader)
+static int read_events(struct read *read)
 {
+    struct event_reader *reader;
     struct event_meta meta;
-    int rv = event_reader_begin(reader, &meta);
+    int rv = event_reader_once(&reader, read->reads->store, &meta);
     if (rv != 0) return rv;
     uint64_t up_to = read->up_to < meta.number ? read->up_to : meta.number;
     read->head.last = meta.number;
@@ -63,19 +64,16 @@ static int read_events(struct read *read, struct event_reader *reader)
         /* The store says that it has the event, so it must be there. */
         if (rv == 0 && read->head.count == 0) rv = ERR_DATA;
     }
-    event_reader_end(reader);
+    event_reader_close(reader);
     return rv;
 }
 
 static void on_pool(uv_work_t *work)
 {
     struct read *read = work->data;
-    struct event_reader *reader = NULL;
     buf_reset(&read->body);
     buf_extend(&read->body, BACKFILL_HEAD_SIZE);
-    read->status = event_reader_open(&reader, read->reads->store, NULL);
-    if (read->status == 0) read->status = read_events(read, reader);
-    event_reader_close(reader);
+    read->status = read_events(read);
     assert(!read->body.overflowed);
 }
 

@@ -259,7 +259,6 @@ static int walk_all(struct walk *walk, struct event_store *store)
     walk->last = meta.number;
     if (rv == 0) rv = event_reader_rows(walk->reader, 1, on_row, walk);
     if (rv != 0) errmsg_set(walk->errmsg, "cannot read the history: %s", err_words(rv));
-    event_reader_end(walk->reader);
     event_reader_close(walk->reader);
     progress_end(&walk->progress);
     if (files->lacking > NAMED_MAX)

@@ -187,8 +187,7 @@ static int project(struct verify *verify, struct projections *projections)
     enum { EVENTS_AT_ONCE = 64 * 1024 };
     struct progress progress;
     struct replay replay = {.projections = projections};
-    int rv = event_reader_open(&replay.reader, verify->store, NULL);
-    if (rv == 0) rv = event_reader_begin(replay.reader, NULL);
+    int rv = event_reader_once(&replay.reader, verify->store, NULL);
     if (rv == 0 && !replay_fits(projections, replay.reader)) rv = ERR_NOT_FOUND;
     progress_begin(&progress, verify->cli, "unread counts");
     while (rv == 0 && projections->number < verify->meta.number) {
@@ -291,7 +290,6 @@ static const char *compare_manifest(struct verify *verify)
     int rv = event_reader_begin(reader, NULL);
     if (rv == 0) rv = event_reader_get(reader, manifest->number, &event, NULL);
     bool is_same = rv == 0 && memcmp(&event.digest, &manifest->digest, sizeof event.digest) == 0;
-    event_reader_end(reader);
     event_reader_close(reader);
     return is_same ? NULL : "the history is another one than that of the raft snapshot";
 }

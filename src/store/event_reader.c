@@ -79,6 +79,17 @@ static int begin(struct event_reader *reader, struct event_meta *meta)
     return 0;
 }
 
+int event_reader_once(struct event_reader **out, struct event_store *store, struct event_meta *meta)
+{
+    int rv = event_reader_open(out, store, NULL);
+    if (*out == NULL) return rv;
+    rv = event_reader_begin(*out, meta);
+    if (rv == 0) return 0;
+    event_reader_close(*out);
+    *out = NULL;
+    return rv;
+}
+
 void event_reader_end(struct event_reader *reader)
 {
     if (!reader->open) return;

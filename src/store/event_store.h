@@ -134,6 +134,10 @@ void event_reader_close(struct event_reader *reader);
 int event_reader_begin(struct event_reader *reader, struct event_meta *meta);
 void event_reader_end(struct event_reader *reader);
 
+/* Opens a reader and begins a read that lasts until event_reader_close. Sets NULL on an error. */
+int event_reader_once(struct event_reader **out, struct event_store *store,
+                      struct event_meta *meta);
+
 /* Call these between event_reader_begin and event_reader_end. Slices and bytes that they return are
  * valid until event_reader_end. Returns ERR_DATA if something is damaged. */
 

@@ -112,7 +112,6 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     if (rv == 0) rv = restore_window(reader, chat, marks.number);
     if (rv == 0) rv = restore_last_messages(reader, chat);
     if (rv == 0) chat_restore(chat, marks.number, marks.index, marks.at_ms, &marks.digest);
-    event_reader_end(reader);
     event_reader_close(reader);
     if (rv == 0) rv = restore_accounts(store, chat);
     if (rv == 0) chat_update_catalog(chat);

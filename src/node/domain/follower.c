@@ -6,11 +6,8 @@ static void on_pool(uv_work_t *work)
 {
     struct follower *follower = work->data;
     struct event_reader *reader;
-    if (event_reader_open(&reader, follower->store, NULL) != 0) return;
-    if (event_reader_begin(reader, NULL) == 0) {
-        follower->reached = follower->step(follower->owner, reader);
-        event_reader_end(reader);
-    }
+    if (event_reader_once(&reader, follower->store, NULL) != 0) return;
+    follower->reached = follower->step(follower->owner, reader);
     event_reader_close(reader);
 }
 

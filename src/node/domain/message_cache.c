@@ -191,15 +191,11 @@ static void on_pool(uv_work_t *work)
 {
     struct load *load = work->data;
     struct event_reader *reader;
-    load->status = event_reader_open(&reader, load->store, NULL);
+    load->status = event_reader_once(&reader, load->store, NULL);
     if (load->status != 0) return;
-    load->status = event_reader_begin(reader, NULL);
-    if (load->status == 0) {
-        load->status = event_reader_room_before(reader, slice_make(load->name, load->name_len), 0,
-                                                RECENT_MAX, on_loaded_event, load);
-        if (load->status == ERR_NOT_FOUND) load->status = 0; /* a room without messages */
-        event_reader_end(reader);
-    }
+    load->status = event_reader_room_before(reader, slice_make(load->name, load->name_len), 0,
+                                            RECENT_MAX, on_loaded_event, load);
+    if (load->status == ERR_NOT_FOUND) load->status = 0; /* a room without messages */
     event_reader_close(reader);
 }
 
