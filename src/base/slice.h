@@ -68,7 +68,8 @@ static inline size_t slice_find(struct slice a, char byte)
 /* The position of the first `word` in `a`, or a.len. */
 static inline size_t slice_search(struct slice a, struct slice word)
 {
-    const char *found = a.len < word.len ? NULL : memmem(a.at, a.len, word.at, word.len);
+    if (a.at == NULL || a.len < word.len) return a.len;
+    const char *found = memmem(a.at, a.len, word.at, word.len);
     return found == NULL ? a.len : (size_t)(found - a.at);
 }
 

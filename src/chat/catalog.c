@@ -268,7 +268,7 @@ const struct room_card *catalog_find_typed(const struct catalog *catalog,
     const struct room_card *found = NULL;
     LOCAL_BUF(wanted, ROOM_FOLDED_MAX);
     LOCAL_BUF(title, ROOM_FOLDED_MAX);
-    typed = slice_starts(typed, slice_of("#")) ? slice_skip(typed, 1) : typed;
+    slice_take(&typed, "#");
     if (room_name_add(&wanted, typed)) found = catalog_find(catalog, buf_slice(&wanted));
     size_t count = found != NULL;
     buf_reset(&wanted);

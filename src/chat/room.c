@@ -50,7 +50,7 @@ void room_key_add_private(struct buf *out, const struct room_id *id)
 
 void room_name_fold(struct buf *out, struct slice name)
 {
-    if (slice_starts(name, slice_of("#"))) name = slice_skip(name, 1);
+    slice_take(&name, "#");
     if (name.len <= ROOM_TITLE_MAX && !text_room(out, name)) text_fold(out, name);
 }
 

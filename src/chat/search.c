@@ -1,8 +1,8 @@
 #include "chat/search.h"
 
 #include <stdio.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "chat/changes.h"
@@ -124,7 +124,7 @@ static enum filter take_filter(struct search *search, struct slice *text)
         [FILTER_AFTER] = "after:", [FILTER_UNTIL] = "until:", [FILTER_BEFORE] = "before:"};
     for (enum filter i = FILTER_FROM; i <= FILTER_BEFORE; i++) {
         size_t len = strlen(names[i]);
-        if (text->len < len || strncasecmp(text->at, names[i], len) != 0) continue;
+        if (!ascii_is(slice_first(*text, len), names[i])) continue;
         if (i < FILTER_SINCE && (text->len == len || text->at[len] == ' ')) continue;
         bool has_digit = text->len > len && text->at[len] >= '0' && text->at[len] <= '9';
         if ((i == FILTER_AFTER || i == FILTER_BEFORE) && !has_digit) {
@@ -140,8 +140,7 @@ static enum filter take_filter(struct search *search, struct slice *text)
 /* Removes the next word or "phrase" from the text. */
 static struct slice next_word(struct slice *rest)
 {
-    bool is_phrase = slice_starts(*rest, slice_of("\""));
-    if (is_phrase) *rest = slice_skip(*rest, 1);
+    bool is_phrase = slice_take(rest, "\"");
     return slice_cut(rest, is_phrase ? '"' : ' ');
 }
 
@@ -173,7 +172,7 @@ static const char *set_room(struct search *search, struct slice value)
         search->room = keep(search, value);
         return value.len > names_sign(value) ? NULL : "Write a login after in:@, as in in:@kari.";
     }
-    if (slice_starts(value, slice_of("#"))) value = slice_skip(value, 1);
+    slice_take(&value, "#");
     bool is_room = text_room(&room, value) || room_key_add(&room, value);
     search->room = keep(search, buf_slice(&room));
     return is_room ? NULL : chat_rejection_message(CHAT_ROOM_INVALID);
@@ -183,7 +182,7 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
 {
     if (filter == FILTER_IN) return set_room(search, value);
     if (filter != FILTER_FROM) return set_day(search, filter, value);
-    search->is_from_me = value.len == 2 && strncasecmp(value.at, "me", 2) == 0;
+    search->is_from_me = ascii_is(value, "me");
     search->from = keep_folded(search, slice_skip(value, names_sign(value)), false);
     return NULL;
 }
@@ -191,9 +190,8 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
 /* Takes "has:link" or "has:file". Other words that begin with "has:" stay words. */
 static bool take_content(struct search *search, struct slice word)
 {
-    if (word.len != strlen("has:link")) return false;
-    if (strncasecmp(word.at, "has:link", word.len) == 0) return search->needs_link = true;
-    if (strncasecmp(word.at, "has:file", word.len) == 0) return search->needs_file = true;
+    if (ascii_is(word, "has:link")) return search->needs_link = true;
+    if (ascii_is(word, "has:file")) return search->needs_file = true;
     return false;
 }
 
@@ -228,9 +226,7 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
                     search->room.len == 0 && search->since_ms == INT64_MIN &&
                     search->until_ms == INT64_MAX && !search->needs_link && !search->needs_file;
     if (wrong == NULL && is_empty) wrong = "Write a word to search for.";
-    if (wrong == NULL) return 0;
-    errmsg_set(errmsg, "%s", wrong);
-    return ERR_FORMAT;
+    return wrong == NULL ? 0 : errmsg_fail(errmsg, ERR_FORMAT, "%s", wrong);
 }
 
 /* Finds the reader's direct conversation with the person who has this login, or whom a mention of
@@ -272,14 +268,6 @@ int search_set_reader(struct search *search, const struct sender_id *reader,
 
 /* ---- matching ---- */
 
-/* Returns the offset of the word in the text, or text.len. */
-static size_t place_of(struct slice text, struct slice word)
-{
-    if (text.at == NULL || text.len < word.len) return text.len;
-    const char *found = memmem(text.at, text.len, word.at, word.len);
-    return found == NULL ? text.len : (size_t)(found - text.at);
-}
-
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch)
 {
     for (int way = 0; way < 4; way++) { /* each way to fold is needed at most once */
@@ -288,7 +276,7 @@ bool search_has_words(const struct search *search, struct slice text, struct buf
             const struct search_word *word = &search->words[i];
             if (word->is_bare + 2 * word->is_phrase != way) continue;
             if (scratch->len == 0) search_fold(scratch, word, text);
-            if (place_of(buf_slice(scratch), word->text) == scratch->len) return false;
+            if (slice_search(buf_slice(scratch), word->text) == scratch->len) return false;
         }
     }
     return true;
@@ -310,7 +298,7 @@ struct slice search_first(const struct search *search, struct slice text)
     const struct search_word *word = &search->words[0];
     LOCAL_BUF(folded, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
     search_fold(&folded, word, text);
-    size_t place = place_of(buf_slice(&folded), word->text);
+    size_t place = slice_search(buf_slice(&folded), word->text);
     bool is_found = place < folded.len;
     buf_reset(&folded);
     while (is_found && folded.len < place + word->text.len && end < text.len) {
@@ -325,13 +313,13 @@ static void mark_word(const struct search_word *word, struct slice text, bool *i
     LOCAL_BUF(whole, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
     LOCAL_BUF(again, SEARCH_FOLD_FACTOR * (size_t)CHAT_TEXT_MAX);
     search_fold(&whole, word, text);
-    size_t place = place_of(buf_slice(&whole), word->text);
+    size_t place = slice_search(buf_slice(&whole), word->text);
     for (size_t at = 0, len; at < text.len && place < whole.len; at += len) {
         len = fold_unit(&again, word, slice_skip(text, at));
         if (again.len > place) memset(is_marked + at, true, len);
         size_t end = place + word->text.len;
         if (again.len >= end)
-            place = end + place_of(slice_skip(buf_slice(&whole), end), word->text);
+            place = end + slice_search(slice_skip(buf_slice(&whole), end), word->text);
     }
 }
 

@@ -47,7 +47,7 @@ static void skip_fence(struct split *split, size_t code_points_max)
     size_t end = 0, at = markup_find_fence(near, 0, &end);
     if (at == near.len || !text_blank(slice_first(near, at))) return;
     *split = (struct split){.rest = slice_skip(split->rest, end)};
-    if (slice_starts(split->rest, slice_of("\n"))) split->rest = slice_skip(split->rest, 1);
+    slice_take(&split->rest, "\n");
 }
 
 struct slice split_next(struct split *split, size_t code_points_max, struct buf *scratch)

@@ -6,7 +6,7 @@ enum { GREY_BELOW = 40 }; /* difference between the strongest and the weakest ch
 
 static bool read_hex(struct slice hex, int rgb[3])
 {
-    if (slice_starts(hex, slice_of("#"))) hex = slice_skip(hex, 1);
+    slice_take(&hex, "#");
     if (hex.len != 3 && hex.len != 6 && hex.len != 8) return false; /* 8: with opacity */
     for (size_t i = 0; i < 6; i++) {
         int digit = ascii_hex_digit(hex.at[hex.len == 3 ? i / 2 : i]);

@@ -83,10 +83,8 @@ int rows_room(struct rows *rows, const struct event_store *store, MDB_txn *txn, 
 
 static void add_change(struct rows *rows, struct rows_room *room, const struct event *event)
 {
-    if (rows->changes_count == rows->changes_size) {
-        rows->changes_size = rows->changes_size == 0 ? 64 : 2 * rows->changes_size;
-        rows->changes = mem_grow(rows->changes, rows->changes_size * sizeof *rows->changes);
-    }
+    rows->changes =
+        mem_room(rows->changes, rows->changes_count, &rows->changes_size, sizeof *rows->changes);
     struct rows_change *change = &rows->changes[rows->changes_count++];
     *change = (struct rows_change){.event = *event};
     if (room_state_follows(room->state, event)) {

@@ -112,10 +112,9 @@ struct slice take_while(bool (*is)(char))
 struct slice take_until(const char *end, const char *what)
 {
     struct place start = c.source->place;
-    struct slice left = rest();
-    const char *found = left.len == 0 ? NULL : memmem(left.at, left.len, end, strlen(end));
-    if (found == NULL) fail(start, "%s is not closed with %s", what, end);
-    struct slice inside = take((size_t)(found - left.at));
+    size_t len = slice_search(rest(), slice_from(end));
+    if (len == rest().len) fail(start, "%s is not closed with %s", what, end);
+    struct slice inside = take(len);
     take(strlen(end));
     return inside;
 }

@@ -56,8 +56,7 @@ static bool find_link(struct link *link, const struct part *parts, size_t at)
 static struct slice host_of(struct slice address)
 {
     slice_cut(&address, ':');
-    if (!slice_starts(address, slice_of("//"))) return address;
-    address = slice_skip(address, 2);
+    if (!slice_take(&address, "//")) return address;
     address = slice_first(address, slice_find(address, '/'));
     address = slice_first(address, slice_find(address, '?'));
     return slice_first(address, slice_find(address, '#'));

@@ -1,7 +1,5 @@
 #include "chat/markup/names.h"
 
-#include <strings.h>
-
 #include "base/ascii.h"
 #include "base/text.h"
 #include "chat/account.h"
@@ -145,12 +143,8 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
 
 bool name_is_everybody(struct slice name)
 {
-    static const struct slice words[] = {SLICE("all"), SLICE("channel"), SLICE("everyone"),
-                                         SLICE("here")};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (name.len == words[i].len && strncasecmp(name.at, words[i].at, name.len) == 0)
-            return true;
-    return false;
+    return ascii_is(name, "all") || ascii_is(name, "channel") || ascii_is(name, "everyone") ||
+           ascii_is(name, "here");
 }
 
 static const struct slice wide_sign = SLICE("＠");
@@ -163,8 +157,7 @@ size_t names_sign(struct slice text)
 
 bool names_has_sign(struct slice text)
 {
-    return slice_find(text, '@') < text.len ||
-           (text.len > 0 && memmem(text.at, text.len, wide_sign.at, wide_sign.len) != NULL);
+    return slice_find(text, '@') < text.len || slice_search(text, wide_sign) < text.len;
 }
 
 size_t names_ends(struct name_end out[NAME_CODE_POINTS_MAX], struct slice text)

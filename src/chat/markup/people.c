@@ -1,7 +1,8 @@
 #include "chat/markup/people.h"
 
 #include <assert.h>
-#include <strings.h>
+
+#include "base/ascii.h"
 
 enum {
     ID = sizeof(struct sender_id),
@@ -70,7 +71,7 @@ static size_t add_new(void *owner, struct slice text)
         len = accounts_find_called(listing->accounts, ends, count, &listing->room, &person);
     struct mention mention = mention_of(person, len > 0 ? len : word.len);
     if (len <= word.len && name_is_everybody(word)) {
-        bool is_here = strncasecmp(word.at, "here", word.len) == 0;
+        bool is_here = ascii_is(word, "here");
         mention = (struct mention){.len = word.len, .kind = is_here ? MENTION_HERE : MENTION_ALL};
     }
     struct mention kept = find_kept(&listing->edited, ends, count);
