@@ -23,9 +23,10 @@ enum {
     SEGMENT_MAX = 256 * 1024 * 1024 /* usually 8 MiB, but one large entry may need more */
 };
 
-static uint32_t crc32_more(uint32_t crc, const uint8_t *at, size_t len)
+static uint32_t crc32(const uint8_t *at, size_t len)
 {
     static uint32_t table[256];
+    uint32_t crc = 0;
     if (table[1] == 0) {
         for (uint32_t i = 0; i < 256; i++) {
             uint32_t value = i << 24;
@@ -38,11 +39,6 @@ static uint32_t crc32_more(uint32_t crc, const uint8_t *at, size_t len)
     for (size_t i = 0; i < len; i++)
         crc = crc << 8 ^ table[(crc >> 24 ^ at[i]) & 255];
     return crc;
-}
-
-static uint32_t crc32(const uint8_t *at, size_t len)
-{
-    return crc32_more(0, at, len);
 }
 
 static bool is_zero(const uint8_t *at, size_t len)

@@ -300,13 +300,6 @@ static void add_attributes(bool is_item)
     }
 }
 
-static bool is_one_of(struct slice name, const char *const *names)
-{
-    for (; *names != NULL; names++)
-        if (slice_is(name, *names)) return true;
-    return false;
-}
-
 /* Does the tag have this attribute, with this value in quotes? */
 static bool has_value(const char *name, const char *value)
 {
@@ -345,10 +338,10 @@ static void push_element(struct element made)
 
 static void start_tag(void)
 {
-    static const char *const voids[] = {"area",  "base", "br",   "col",    "embed", "hr",  "img",
-                                        "input", "link", "meta", "source", "track", "wbr", NULL};
-    static const char *const spacious[] = {"pre", "textarea", "style", "script", NULL};
-    static const char *const texts[] = {"textarea", "style", "script", "title", NULL};
+    static const struct slice voids =
+        SLICE("area base br col embed hr img input link meta source track wbr");
+    static const struct slice spacious = SLICE("pre textarea style script");
+    static const struct slice texts = SLICE("textarea style script title");
 
     struct place place = c.source->place;
     take(1);
@@ -358,7 +351,7 @@ static void start_tag(void)
     read_attributes();
     if (has_value("name", "_csrf_token"))
         fail(place, "remove this field: each form with method=\"post\" gets _csrf_token");
-    bool is_void = is_one_of(name, voids);
+    bool is_void = slice_has_word(voids, name);
     bool is_whole = ahead("/>");
     take(is_whole ? 2 : 1);
 
@@ -377,13 +370,14 @@ static void start_tag(void)
         if (opens_block) pop_block();
         return;
     }
-    bool keeps_space = is_one_of(name, spacious) || (element() != NULL && element()->keeps_space);
+    bool keeps_space =
+        slice_has_word(spacious, name) || (element() != NULL && element()->keeps_space);
     bool is_stream = is_stream_container(place);
     push_element((struct element){.name = name,
                                   .place = place,
                                   .opens_block = opens_block,
                                   .keeps_space = keeps_space,
-                                  .has_no_elements = is_one_of(name, texts),
+                                  .has_no_elements = slice_has_word(texts, name),
                                   .is_stream = is_stream});
 }
 

@@ -3,15 +3,6 @@
 #include "base/ascii.h"
 #include "base/text.h"
 
-static bool starts_caseless(struct slice text, struct slice prefix)
-{
-    if (text.len < prefix.len) return false;
-    for (size_t i = 0; i < prefix.len; i++)
-        if (text_lower_point((unsigned char)text.at[i]) != (unsigned char)prefix.at[i])
-            return false;
-    return true;
-}
-
 /* ---- the end ---- */
 
 /* Returns the length of the address at the start of `text`, including punctuation that may belong
@@ -94,7 +85,7 @@ bool url_read(struct url *address, struct slice line, size_t at, bool in_italics
     for (size_t i = 0; i < sizeof beginnings / sizeof beginnings[0]; i++) {
         const struct beginning *beginning = &beginnings[i];
         size_t host = beginning->typed.len;
-        if (!starts_caseless(text, beginning->typed)) continue;
+        if (!ascii_is(slice_first(text, host), beginning->typed.at)) continue;
         struct slice first = slice_skip(text, host);
         uint32_t point = text_next(&first);
         if (text_kind(point) < TEXT_LETTER && point != '[') return false;
