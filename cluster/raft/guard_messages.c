@@ -205,6 +205,19 @@ static bool drops_rejected(struct guard *guard, struct raft_message *message)
     return true;
 }
 
+static bool lets_in_snapshot(struct guard *guard, struct raft_message *message)
+{
+    struct raft *raft = guard->raft;
+    raft_term term = message->install_snapshot.term;
+    if (term >= raft->current_term) guard_note_leader(guard, message->server_id, term);
+    bool is_again = raft->snapshot.installing && term == raft->current_term;
+    if (raft->legacy.snapshot_taking || is_again || guard->is_disk_full) {
+        drop_snapshot(guard, &message->install_snapshot);
+        return false;
+    }
+    return true;
+}
+
 static bool lets_in(struct guard *guard, struct raft_message *message)
 {
     struct raft *raft = guard->raft;
@@ -235,15 +248,7 @@ static bool lets_in(struct guard *guard, struct raft_message *message)
         }
         entries->leader_commit = usable_commit(entries); /* last, as entries may be gone */
     }
-    if (message->type == RAFT_INSTALL_SNAPSHOT) {
-        raft_term term = message->install_snapshot.term;
-        if (term >= raft->current_term) guard_note_leader(guard, message->server_id, term);
-        bool is_again = raft->snapshot.installing && term == raft->current_term;
-        if (raft->legacy.snapshot_taking || is_again || guard->is_disk_full) {
-            drop_snapshot(guard, &message->install_snapshot);
-            return false;
-        }
-    }
+    if (message->type == RAFT_INSTALL_SNAPSHOT) return lets_in_snapshot(guard, message);
     if (message->type == RAFT_TIMEOUT_NOW && guard_is_unfit(guard)) {
         guard->dropped++;
         return false;

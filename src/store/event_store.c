@@ -219,7 +219,8 @@ static int read_tables(struct event_store *store, MDB_txn *txn, struct errmsg *e
     if (rv != 0) return fail(errmsg, rv, "open the marks");
     const char *format = NULL;
     rv = meta_get(store, txn, "format", 4, &format);
-    if (rv != 0) return errmsg_fail(errmsg, ERR_DATA, "event store: the files are not Live Tea's");
+    if (rv != 0 || format == NULL)
+        return errmsg_fail(errmsg, ERR_DATA, "event store: the files are not Live Tea's");
     if (little_load_u32(format) > EVENT_STORE_FORMAT) {
         return errmsg_fail(errmsg, ERR_TOO_LARGE,
                            "event store has format %" PRIu32
