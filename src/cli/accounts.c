@@ -208,7 +208,7 @@ static int add_password(const struct args *args, struct buf *body)
 
 static int check_text(const struct args *args, const char *text, size_t most)
 {
-    if (text_valid(slice_from(text)) && strlen(text) <= most) return 0;
+    if (text_valid(slice_from(text)) && slice_from(text).len <= most) return 0;
     return args_error(args, "an argument is too long or not UTF-8");
 }
 

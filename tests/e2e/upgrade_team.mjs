@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { NEWEST_FORMAT } from '../lib/formats.mjs';
 import { releaseAt } from '../lib/old_release.mjs';
-import { addPerson, ask, askOnce, enable, must, operate } from '../lib/team.mjs';
+import { Guest, addPerson, ask, askOnce, enable, must, operate } from '../lib/team.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
 const old = releaseAt('87dbc591');
@@ -176,6 +176,14 @@ describe('a rolling upgrade under load', needsOld, () => {
     assert.deepEqual((await sameHistory()).filter(event => event.v > 3), []);
     assert.deepEqual(formats(), [3, 3, 3]);
     await change(two, undefined);
+  });
+
+  test('the sign-in rule and second factors wait for finish-upgrade', limit, async () => {
+    const { status, value } = await ask(two, 'POST /api/sign-in-rule', cluster.token(), { rule: 'second-factor', confirm: true });
+    assert.deepEqual([status, value.error], [409, 'not_yet']);
+    const guest = await new Guest(two).signIn('eve');
+    assert.doesNotMatch((await guest.open('/-/security')).html, /name="seed"/);
+    assert.match(guest.error, /finish-upgrade/);
   });
 
   test('higher limits wait for finish-upgrade, and an error names who is in too many rooms', limit, async () => {
