@@ -10,8 +10,8 @@
 #include "client/outgoing.h"
 
 enum {
-    TIMEOUT_MS = 5000, /* of one request */
-    METADATA_KEPT_MS = 5 * 60 * 1000,
+    TIMEOUT_MS = 5000,       /* of one request */
+    KEPT_MS = 5 * 60 * 1000, /* the discovery document and the keys */
     DOCUMENT_MAX = 512 * 1024,
     REQUEST_MAX = 64 * 1024,
     ENDPOINT_MAX = 1024,
@@ -134,16 +134,19 @@ static int check_metadata(const struct provider *provider, struct errmsg *errmsg
 void provider_close(struct provider *provider)
 {
     json_free(provider->metadata);
-    provider->metadata = NULL;
+    json_free(provider->keys);
+    provider->metadata = provider->keys = NULL;
 }
 
 static int discover(struct provider *provider, const struct provider_flow *flow,
                     struct errmsg *errmsg)
 {
     struct slice issuer = slice_from(provider->config->accounts.oidc_issuer);
-    if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < METADATA_KEPT_MS)
+    /* Nobody has asked for a silent sign-in, so it must not lead to a provider that is down. */
+    if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < KEPT_MS &&
+        !flow->is_silent)
         return 0;
-    provider_close(provider);
+    json_free(provider->metadata);
     if (issuer.at[issuer.len - 1] == '/') issuer.len--;
     LOCAL_BUF(url, REQUEST_MAX);
     buf_add(&url, issuer);
@@ -184,6 +187,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
     add_scopes(url, slice_from(provider->config->accounts.oidc_scopes));
     add_field(url, "state", flow->state);
     add_field(url, "nonce", flow->nonce);
+    if (flow->is_silent) add_field(url, "prompt", slice_of("none"));
     crypto_sha256(challenge, &flow->verifier, 1);
     buf_add(url, slice_of("&code_challenge_method=S256&code_challenge="));
     crypto_add_base64url(url, challenge, sizeof challenge);
@@ -257,21 +261,25 @@ static int exchange(const struct provider *provider, const struct provider_flow 
     return rv;
 }
 
-/* The keys are fetched each time, so a provider can change them. */
-static int read_claims(const struct provider *provider, const struct provider_flow *flow,
+/* If the kept keys fail, they are fetched again, because the provider may have changed them. */
+static int read_claims(struct provider *provider, const struct provider_flow *flow,
                        const struct json *tokens, struct json **claims, struct errmsg *errmsg)
 {
-    struct json *keys = NULL;
-    int rv = get(&keys, flow, text_of(provider->metadata, "jwks_uri"), errmsg);
-    struct id_token_wanted wanted = {.keys = keys,
+    struct slice token = text_of(tokens, "id_token");
+    struct id_token_wanted wanted = {.keys = provider->keys,
                                      .issuer = slice_from(provider->config->accounts.oidc_issuer),
                                      .client_id =
                                          slice_from(provider->config->accounts.oidc_client_id),
                                      .nonce = flow->nonce,
                                      .now_s = clock_wall_ms() / 1000};
-    if (rv == 0) rv = id_token_read(claims, text_of(tokens, "id_token"), &wanted, errmsg);
-    json_free(keys);
-    return rv;
+    if (provider->keys != NULL && clock_ms() - provider->keys_ms < KEPT_MS &&
+        id_token_read(claims, token, &wanted, errmsg) == 0)
+        return 0;
+    json_free(provider->keys);
+    int rv = get(&provider->keys, flow, text_of(provider->metadata, "jwks_uri"), errmsg);
+    provider->keys_ms = clock_ms();
+    wanted.keys = provider->keys;
+    return rv == 0 ? id_token_read(claims, token, &wanted, errmsg) : rv;
 }
 
 /* Many providers give names and groups only here. If that is down, the sign-in fails, or it would
@@ -294,25 +302,71 @@ static int read_userinfo(const struct provider *provider, const struct provider_
     return rv == ERR_IO ? rv : 0;
 }
 
-static bool has_domain(const struct json *claims, struct slice domain)
+/* ---- the claims ---- */
+
+static bool is_true(const struct json *claims, const char *key)
 {
-    struct slice email = text_of(claims, "email");
-    const struct json *verified = json_get(claims, "email_verified");
-    if (!json_to_bool(verified, false) && !slice_is(json_slice(verified), "true")) return false;
-    slice_cut(&email, '@');
-    return email.len > 0 && email.len == domain.len &&
-           strncasecmp(email.at, domain.at, domain.len) == 0;
+    struct slice text = text_of(claims, key);
+    return json_flag(claims, key) || slice_is(text, "true") || slice_is(text, "1");
 }
 
-static bool is_allowed(struct slice rules, const struct json *claims)
+/* These two return NULL if the claims pass the rule, or else which claim fails. */
+
+static const char *check_domain(const struct config *config, const struct json *claims,
+                                struct slice domain)
 {
-    if (slice_is(rules, "everybody")) return true;
-    while (rules.len > 0) {
-        struct slice value = slice_cut(&rules, ' '), kind = slice_cut(&value, ':');
-        if (slice_is(kind, "domain") && has_domain(claims, value)) return true;
-        if (slice_is(kind, "group") && has_text(json_get(claims, "groups"), value)) return true;
+    struct slice email = text_of(claims, "email");
+    if (email.len == 0) return "email is missing";
+    slice_cut(&email, '@');
+    if (email.len == 0 || email.len != domain.len ||
+        strncasecmp(email.at, domain.at, domain.len) != 0)
+        return "email has another domain";
+    if (!is_true(claims, "email_verified") && !is_true(claims, "xms_edov")) /* Entra's claim */
+        return json_get(claims, "email_verified") != NULL
+                   ? "email_verified is false"
+                   : "email_verified is missing, and xms_edov is not true";
+    /* A personal Google account can have an address at work, and keeps it after the job. */
+    bool is_google = strcmp(config->accounts.oidc_issuer, "https://accounts.google.com") == 0;
+    return is_google && text_of(claims, "hd").len == 0 ? "hd is missing" : NULL;
+}
+
+static const char *check_group(const struct json *claims, struct slice group)
+{
+    if (has_text(json_get(claims, "groups"), group)) return NULL;
+    return json_get(claims, "groups") == NULL ? "groups is missing" : "groups lacks it";
+}
+
+static const char *check_rule(const struct config *config, const struct json *claims,
+                              struct slice rule)
+{
+    return slice_is(slice_cut(&rule, ':'), "domain") ? check_domain(config, claims, rule)
+                                                     : check_group(claims, rule);
+}
+
+static void judge(struct provider_person *person, const struct config *config,
+                  const struct json *claims, const struct json *userinfo, bool lacks_userinfo)
+{
+    struct slice rules = slice_from(config->accounts.oidc_allow);
+    LOCAL_BUF(reason, REQUEST_MAX);
+    person->is_allowed = slice_is(rules, "everybody");
+    person->has_rules = slice_find(rules, ':') < rules.len;
+    while (person->has_rules && rules.len > 0) {
+        struct slice rule = slice_cut(&rules, ' ');
+        const char *key = slice_starts(rule, slice_of("domain:")) ? "email" : "groups";
+        const char *of_token = check_rule(config, claims, rule);
+        const char *of_userinfo = check_rule(config, userinfo, rule);
+        person->is_allowed |= of_token == NULL || of_userinfo == NULL;
+        if (person->is_allowed) return;
+        bool is_in_token = json_get(claims, key) != NULL;
+        /* Entra only refers to the groups of somebody who has very many. */
+        bool is_elsewhere = json_get(json_get(claims, "_claim_names"), key) != NULL;
+        person->is_incomplete |= !is_in_token && (is_elsewhere || lacks_userinfo);
+        buf_printf(&reason, "%s%.*s: %s%s", reason.len > 0 ? "; " : "", (int)rule.len, rule.at,
+                   is_in_token ? of_token : of_userinfo,
+                   is_elsewhere ? ", and named in _claim_names" : "");
     }
-    return false;
+    if (!person->is_allowed && !person->has_rules) buf_printf(&reason, "oidc_allow is invited");
+    if (reason.len > 0) errmsg_set(&person->reason, "%.*s", (int)reason.len, reason.at);
 }
 
 static void suggest(char out[PROVIDER_NAME_MAX + 1], struct slice text)
@@ -321,26 +375,40 @@ static void suggest(char out[PROVIDER_NAME_MAX + 1], struct slice text)
         memcpy(out, text.at, text.len);
 }
 
-static void describe(const struct provider *provider, struct provider_person *person,
-                     const struct json *claims, const struct json *userinfo)
+/* Skips a text that would give no login, such as one in Cyrillic. */
+static void suggest_login(char out[PROVIDER_NAME_MAX + 1], struct slice text)
 {
-    const struct config *config = provider->config;
-    struct slice rules = slice_from(config->accounts.oidc_allow);
-    struct slice parts[] = {slice_from(config->accounts.oidc_issuer), SLICE("\n"),
-                            text_of(claims, "sub")};
+    LOCAL_BUF(folded, 32 * PROVIDER_NAME_MAX);
+    text_fold_bare(&folded, slice_first(text, slice_find(text, '@')));
+    for (size_t i = 0; i < folded.len; i++)
+        if (text_is_alnum(folded.at[i])) suggest(out, text);
+}
+
+static void identify(char out[2 * SHA256_SIZE + 1], const char *issuer, const struct json *claims)
+{
+    struct slice parts[] = {slice_from(issuer), SLICE("\n"), text_of(claims, "sub")};
     uint8_t digest[SHA256_SIZE];
-    *person = (struct provider_person){.is_allowed = is_allowed(rules, claims) ||
-                                                     is_allowed(rules, userinfo)};
     crypto_sha256(digest, parts, 3);
     for (size_t i = 0; i < sizeof digest; i++)
-        snprintf(person->identity + 2 * i, 3, "%02x", digest[i]);
+        snprintf(out + 2 * i, 3, "%02x", digest[i]);
+}
+
+void provider_describe(struct provider_person *person, const struct config *config,
+                       const struct json *claims, const struct json *userinfo, bool lacks_userinfo)
+{
+    const char *issuer = config->accounts.oidc_issuer,
+               *former = config->accounts.oidc_former_issuer;
+    *person = (struct provider_person){0};
+    judge(person, config, claims, userinfo, lacks_userinfo);
+    identify(person->identity, former[0] != '\0' ? former : issuer, claims);
+    identify(person->alias, issuer, claims);
     suggest(person->name, text_of(claims, "name"));
     suggest(person->name, text_of(userinfo, "name"));
-    suggest(person->login, text_of(claims, "preferred_username"));
-    suggest(person->login, text_of(userinfo, "preferred_username"));
-    suggest(person->login, text_of(claims, "email"));
-    suggest(person->login, text_of(userinfo, "email"));
-    suggest(person->login, slice_from(person->name));
+    suggest_login(person->login, text_of(claims, "preferred_username"));
+    suggest_login(person->login, text_of(userinfo, "preferred_username"));
+    suggest_login(person->login, text_of(claims, "email"));
+    suggest_login(person->login, text_of(userinfo, "email"));
+    suggest_login(person->login, slice_from(person->name));
 }
 
 int provider_finish(struct provider *provider, const struct provider_flow *flow,
@@ -362,7 +430,9 @@ int provider_finish(struct provider *provider, const struct provider_flow *flow,
     if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
     if (rv == 0)
         rv = read_userinfo(provider, flow, tokens, text_of(claims, "sub"), &userinfo, errmsg);
-    if (rv == 0) describe(provider, person, claims, userinfo);
+    bool lacks_userinfo =
+        userinfo == NULL && json_get(provider->metadata, "userinfo_endpoint") != NULL;
+    if (rv == 0) provider_describe(person, provider->config, claims, userinfo, lacks_userinfo);
     json_free(userinfo);
     json_free(claims);
     json_free(tokens);

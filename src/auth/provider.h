@@ -1,6 +1,7 @@
 /* The requests to an OpenID Connect provider: discovery, and the code flow with PKCE.
  *
- * These functions wait for the network, so they belong on one job thread (node/job_thread.h).
+ * These functions wait for the network, so they belong on a job thread (node/job_thread.h). Each
+ * thread has its own `struct provider`.
  */
 #pragma once
 #include "base/crypto.h"
@@ -13,15 +14,23 @@ struct provider {
     const struct config *config;
     struct json *metadata; /* its discovery document, or NULL */
     uint64_t metadata_ms;  /* when that was fetched */
+    struct json *keys;     /* its public keys, or NULL */
+    uint64_t keys_ms;
 };
 
 struct provider_flow { /* one sign-in */
     struct slice redirect_uri, state, nonce, verifier;
     struct slice code, issuer; /* what the browser brings back; `issuer` may be empty */
     uint64_t until_ms;         /* of clock_ms; no request lasts longer */
+    bool is_silent;            /* the provider must not show a page: prompt=none */
 };
 
 void provider_close(struct provider *provider);
+
+/* Fills `person` from the claims of a valid ID token. `userinfo` may be NULL; `lacks_userinfo` is
+ * true if the provider has that endpoint, and it gave nothing. Pure. */
+void provider_describe(struct provider_person *person, const struct config *config,
+                       const struct json *claims, const struct json *userinfo, bool lacks_userinfo);
 
 /* Both return 0, or an ERR_ code with a reason that continues "The provider failed: ". */
 

@@ -6,6 +6,7 @@
  * have this form. A bot's token is shorter (bots.h).
  */
 #pragma once
+#include "base/err.h"
 #include "chat/accounts.h"
 
 enum { CREDENTIAL_SECRET_SIZE = 24, CREDENTIAL_TOKEN_LEN = 68 };
@@ -18,10 +19,15 @@ struct credential_ref {
 
 enum { PROVIDER_NAME_MAX = 255 };
 
-struct provider_person {                /* whom an OpenID provider has named */
-    char identity[2 * SHA256_SIZE + 1]; /* the SHA-256 of issuer and subject, in hex */
+struct provider_person { /* whom an OpenID provider has named */
+    /* The SHA-256 of issuer and subject, in hex. `identity` has accounts.oidc_former_issuer if that
+     * is set. `alias` has the present issuer, for people who joined before it was set. */
+    char identity[2 * SHA256_SIZE + 1], alias[2 * SHA256_SIZE + 1];
     char login[PROVIDER_NAME_MAX + 1], name[PROVIDER_NAME_MAX + 1]; /* suggestions; may be empty */
-    bool is_allowed; /* accounts.oidc_allow lets them in without an invitation */
+    bool is_allowed;      /* accounts.oidc_allow lets them in without an invitation */
+    bool has_rules;       /* that setting lists domains or groups */
+    bool is_incomplete;   /* the provider has withheld a claim that a rule needs */
+    struct errmsg reason; /* why they are not allowed, for the log */
 };
 
 struct directory { /* all that decides whether a credential is valid */

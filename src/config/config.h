@@ -121,6 +121,7 @@ struct config {
     struct {
         bool plain_http;               /* passwords may come over an unencrypted network */
         char oidc_issuer[URL_MAX + 1]; /* empty: there is no OpenID provider */
+        char oidc_former_issuer[URL_MAX + 1];
         char oidc_client_id[URL_MAX + 1];
         char oidc_secret_file[CONFIG_FILE_PATH_MAX + 1]; /* empty: a public client */
         char oidc_name[CONFIG_TITLE_MAX + 1];

@@ -444,6 +444,10 @@ const struct setting settings[] = {
      .derived = "none", .is_shared = true,
      .help = "The OpenID Connect provider at which people can sign in. As redirect URIs, "
              "register each URL at which people open the chat, with the path /-/oidc."},
+    {"accounts", "oidc_former_issuer", "URL", TEXT_AT(accounts.oidc_former_issuer),
+     .check = issuer_problem, .derived = "none", .is_shared = true,
+     .help = "The first oidc_issuer, if the same provider has another URL now. People then keep "
+             "their accounts. Leave it set."},
     {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
      .is_shared = true, .help = "Live Tea's client id at that provider."},
     {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),

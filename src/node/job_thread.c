@@ -47,6 +47,11 @@ void job_thread_stop(struct job_thread *jobs)
     mem_free(jobs);
 }
 
+unsigned job_thread_load(const struct job_thread *jobs)
+{
+    return atomic_load(&jobs->reserved);
+}
+
 bool job_thread_reserve(struct job_thread *jobs, bool is_known)
 {
     if (atomic_fetch_add(&jobs->reserved, 1) < (is_known ? JOBS_MAX + JOBS_SPARE : JOBS_MAX))

@@ -20,6 +20,8 @@ void job_thread_stop(struct job_thread *jobs);
 
 /* ---- for web threads ---- */
 
+/* The number of places that are taken. */
+unsigned job_thread_load(const struct job_thread *jobs);
 /* Returns false if all places are taken. JOBS_SPARE more are kept for callers who are known. */
 bool job_thread_reserve(struct job_thread *jobs, bool is_known);
 void job_thread_release(struct job_thread *jobs);

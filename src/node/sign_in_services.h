@@ -4,11 +4,18 @@
 #include "auth/provider.h"
 #include "node/job_thread.h"
 
+enum { PROVIDER_LINES = 16 };
+
+struct provider_line { /* for one sign-in at a time. The provider may be slow or down */
+    struct job_thread *thread;
+    struct provider provider; /* belongs to `thread` */
+};
+
 struct sign_in_services {
     struct guesses guesses;
     struct job_thread *passwords;
-    struct job_thread *network; /* for the provider, which may be slow or down */
-    struct provider provider;   /* belongs to `network` */
+    struct provider_line lines[PROVIDER_LINES];
+    size_t lines_count; /* 0 without a provider */
 };
 
 /* Returns 0 or ERR_IO. After an error the process must end. */
@@ -17,3 +24,6 @@ int sign_in_services_start(struct sign_in_services *services, const struct confi
 /* Call it before the web threads are stopped, and sign_in_services_stop after that. */
 void sign_in_services_cancel(struct sign_in_services *services);
 void sign_in_services_stop(struct sign_in_services *services);
+
+/* Returns the line with the shortest queue. There must be a provider. Any thread. */
+struct provider_line *sign_in_services_line(struct sign_in_services *services);

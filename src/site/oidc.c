@@ -27,6 +27,7 @@ static const char cookie_name[] = "livetea-oidc";
 struct trip {
     struct form_page *page;
     struct sign_in_services *services;
+    struct provider_line *line;
     struct params state; /* the cookie's fields: state, at, uri, back, link, keep, proof */
     struct buf cookie, url;
     struct provider_flow flow;
@@ -131,21 +132,22 @@ static bool read_cookie(struct trip *trip)
 
 static void ask(struct trip *trip, void (*run)(void *owner), void (*done)(void *owner))
 {
-    struct request_context *ctx = trip->page->ctx;
-    struct job_thread *network = trip->services->network;
-    if (trip->page->view.provider.len == 0)
+    if (trip->page->view.provider.len == 0) {
         fail(trip, 404, "No provider is set up on this node.");
-    else if (!job_thread_reserve(network, false))
-        fail(trip, 429, "Too many people are waiting for the provider. Try again in a moment.");
+        return;
+    }
+    trip->line = sign_in_services_line(trip->services);
+    if (job_thread_reserve(trip->line->thread, false))
+        job_thread_run(trip->line->thread, trip->page->ctx->thread, run, done, trip);
     else
-        job_thread_run(network, ctx->thread, run, done, trip);
+        fail(trip, 429, "Too many people are waiting for the provider. Try again in a moment.");
 }
 
 /* Responds and returns false if the request has failed. */
 static bool has_worked(struct trip *trip)
 {
     struct errmsg message;
-    job_thread_release(trip->services->network);
+    job_thread_release(trip->line->thread);
     context_update(trip->page->ctx);
     if (trip->rv == 0) return true;
     char quoted[2 * ERRMSG_MAX];
@@ -160,7 +162,7 @@ static bool has_worked(struct trip *trip)
 static void run_begin(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv = provider_begin(&trip->services->provider, &trip->flow, &trip->url, &trip->errmsg);
+    trip->rv = provider_begin(&trip->line->provider, &trip->flow, &trip->url, &trip->errmsg);
 }
 
 static void on_begun(void *owner)
@@ -183,8 +185,7 @@ void oidc_begin(struct form_page *page, const struct oidc_wish *wish)
 static void run_finish(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv =
-        provider_finish(&trip->services->provider, &trip->flow, &trip->person, &trip->errmsg);
+    trip->rv = provider_finish(&trip->line->provider, &trip->flow, &trip->person, &trip->errmsg);
 }
 
 static void on_finished(void *owner)

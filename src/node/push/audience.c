@@ -23,12 +23,20 @@ struct person {
 
 /* ---- subscriptions ---- */
 
-static bool is_subscribed(const struct audience *audience, const struct account *account,
-                          const struct credential *session)
+static enum standing standing_of(const struct audience *audience, const struct account *account,
+                                 const struct credential *session)
 {
     struct directory directory = {.accounts = audience->view->accounts, .now_ms = clock_wall_ms()};
     memcpy(directory.cluster, audience->view->cluster, sizeof directory.cluster);
-    return session->subscription != 0 && directory_accepts(&directory, account, session);
+    return directory_standing(&directory, account, session);
+}
+
+static bool is_subscribed(const struct audience *audience, const struct account *account,
+                          const struct credential *session)
+{
+    if (session->subscription == 0) return false;
+    enum standing standing = standing_of(audience, account, session);
+    return standing == STANDING_VALID || standing == STANDING_LAPSED;
 }
 
 /* `subscription` is valid until the next call. Within a transaction. */
@@ -216,6 +224,7 @@ struct recipient {
     struct audience *audience;
     const struct account *account;
     const struct room_card *card;
+    bool has_lapsed; /* the device's session */
 };
 
 struct search_for { /* a message among the unread items */
@@ -308,6 +317,7 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
                                   .accounts = view->accounts,
                                   .to = recipient->account,
                                   .is_merged = push->topic != 0,
+                                  .is_bare = recipient->has_lapsed,
                                   .origin = message->to.origin,
                                   .badge = summary.total.mentions + summary.total.replies});
     summary_close(&summary);
@@ -328,6 +338,7 @@ enum push_plan audience_compose(struct audience *audience, struct push *push,
         message->key == NULL || event_reader_begin(audience->reader, NULL) != 0)
         return PUSH_NEVER;
     push->subscription = session->subscription;
+    recipient.has_lapsed = standing_of(audience, recipient.account, session) != STANDING_VALID;
     bool is_read = read_subscription(audience, push->subscription, &message->to);
     if (is_read && push->test != NULL) {
         payload_add_test(&message->payload, message->to.origin);

@@ -37,7 +37,9 @@ static void add_title(struct buf *out, const struct payload *payload)
 
 static void add_body(struct buf *out, const struct payload *payload)
 {
-    if (payload->to->choices.hides_text)
+    if (payload->is_bare)
+        buf_add(out, slice_of("Open the chat to read it."));
+    else if (payload->to->choices.hides_text)
         buf_add(out, slice_of(NOTIFY_HIDDEN_TEXT));
     else if (payload->wording.text.len > 0)
         markup_preview(out, &payload->wording, payload->accounts);
@@ -51,19 +53,20 @@ void payload_add(struct buf *out, const struct payload *payload)
     uint64_t number = payload->message->number;
     LOCAL_BUF(text, PREVIEW_MAX + FILE_SUMMARY_MAX);
     buf_printf(out, "{\"web_push\":8030,\"app_badge\":%" PRIu64, payload->badge);
-    if (payload->is_merged) {
+    if (payload->is_merged && !payload->is_bare) {
         buf_add(out, slice_of(",\"conversation\":\""));
         buf_add_hex(out, &payload->card->id, 8);
         buf_printf(out, "-%" PRIu64 "\"", payload->message->thread);
     }
     buf_add(out, slice_of(",\"notification\":{"));
     add_title(&text, payload);
-    add_cut(out, "title", buf_slice(&text), TITLE_MAX);
+    add_cut(out, "title", payload->is_bare ? slice_of("New message") : buf_slice(&text), TITLE_MAX);
     buf_printf(out, ",\"tag\":\"livetea %" PRIu64 "\",\"navigate\":\"", number);
     json_add_escaped(out, payload->origin);
-    json_add_escaped(out, payload->card->path);
-    buf_printf(out, "/%" PRIu64 "\",\"timestamp\":%" PRId64 ",\"app_badge\":\"%" PRIu64 "\"",
-               number, payload->message->at_ms, payload->badge);
+    json_add_escaped(out, payload->is_bare ? slice_of("/") : payload->card->path);
+    if (!payload->is_bare) buf_printf(out, "/%" PRIu64, number);
+    buf_printf(out, "\",\"timestamp\":%" PRId64 ",\"app_badge\":\"%" PRIu64 "\"",
+               payload->message->at_ms, payload->badge);
     buf_reset(&text);
     add_body(&text, payload);
     add_cut(out, "body", buf_slice(&text), BODY_MAX);

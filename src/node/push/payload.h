@@ -18,6 +18,7 @@ struct payload {
     const struct accounts *accounts;
     const struct account *to;
     bool is_merged;      /* by its room and thread */
+    bool is_bare;        /* names no sender and no room, and has no text */
     struct slice origin; /* at which the device opens the chat */
     uint64_t badge;      /* the person's unread mentions and replies */
 };
