@@ -4,6 +4,10 @@
 
 /* entering.c: the ways in. Each of these ends with a new session. */
 extern const struct action action_sign_in, action_join, action_reset, action_let_in;
+/* Checks the link and the one-time code, before the browser goes to the provider. */
+extern const struct action action_check_reset_link;
+/* Why action_let_in has sent only a provider_refused. It may also send only a session_renewed. */
+extern const char let_in_no_access[];
 /* own.c: a person's own account */
 extern const struct action action_rename, action_set_status, action_change_password,
     action_check_password, action_end_session, action_make_token, action_end_token,

@@ -188,23 +188,33 @@ static void plan_join(struct task *task)
     if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
 }
 
-static void plan_reset(struct task *task)
+static bool plan_take_reset_link(struct task *task)
 {
     const struct account *account;
     const struct credential *link = link_find(&task->tables.directory, task_field(task, "link"),
                                               CREDENTIAL_RESET_LINK, &account);
-    if (link == NULL) {
-        task_reject(task, CHAT_LINK_INVALID);
-        return;
-    }
+    if (link == NULL) return task_reject(task, CHAT_LINK_INVALID);
     act_as(task, &account->id);
     task->proof = link->number;
     memcpy(task->login, account->login, sizeof task->login);
     task_check_code(task, account);
-    if (task_add_password(task, "new_password")) task_add_session(task, WAY_PASSWORD);
+    return true;
+}
+
+static void plan_reset(struct task *task)
+{
+    if (plan_take_reset_link(task) && task_add_password(task, "new_password"))
+        task_add_session(task, WAY_PASSWORD);
+}
+
+static void plan_check_reset_link(struct task *task)
+{
+    (void)plan_take_reset_link(task);
 }
 
 /* ---- through a provider or a proxy ---- */
+
+const char let_in_no_access[] = "Your account at the provider no longer gives access to this chat.";
 
 static bool refuse(struct task *task, const char *message)
 {
@@ -216,21 +226,41 @@ static void add_identity(struct task *task)
     task_add(task, EVENT_IDENTITY_LINKED)->body.text = slice_from(task->outsider.person.identity);
 }
 
+/* Does a rule that once covered the account now fail? */
+static bool has_lost_cover(const struct task *task, const struct account *account)
+{
+    const struct provider_person *person = &task->outsider.person;
+    return (account->is_admitted || account->is_covered) && person->has_rules &&
+           !person->is_allowed;
+}
+
 static bool plan_linking(struct task *task, const struct account *known)
 {
+    const struct accounts *accounts = task->tables.accounts;
+    const struct provider_person *person = &task->outsider.person;
     if (task->actor.kind != PRINCIPAL_ACCOUNT) return task_reject(task, CHAT_SIGNED_OUT);
     if (known != NULL) return refuse(task, "Another account here is linked to that one already.");
+    /* Otherwise a password and any account at the provider would get around the sign-in rule. */
+    if (person->has_rules && !person->is_allowed &&
+        accounts_shortfall(accounts, accounts_find(accounts, &task->account),
+                           accounts_rule(accounts)) != CHAT_ACCEPTED)
+        return refuse(task, "That account at the provider gives no access to this chat. Ask an "
+                            "administrator for a reset link.");
     task->proof = task->outsider.proof;
     add_identity(task);
     return true;
 }
 
-static bool plan_claiming(struct task *task, const struct account *account, uint64_t link,
-                          const struct account *known)
+static bool plan_relinking(struct task *task, const struct account *account, uint64_t link,
+                           const struct account *known)
 {
-    if (known != NULL)
+    if (known != NULL && known != account)
         return refuse(task, "Another account here is linked to that one already. Ask an "
                             "administrator to erase it, or open your link and choose a password.");
+    if (account->has_factor && account->factor_number != task->outsider.factor)
+        return refuse(task,
+                      "Open your link again, and enter the code from your authenticator app.");
+    if (has_lost_cover(task, account)) return refuse(task, let_in_no_access);
     act_as(task, &account->id);
     task->proof = link;
     add_identity(task);
@@ -250,46 +280,72 @@ static bool plan_returning(struct task *task, const struct account *account)
     if (!account->is_active) return task_reject(task, CHAT_DEACTIVATED);
     if (task->outsider.way == WAY_PROXY && account->proof_number != 0)
         return refuse(task, "Your account has a sign-in of its own. Please use that.");
+    act_as(task, &account->id);
+    bool is_out = has_lost_cover(task, account);
+    if (is_out && !task->outsider.person.is_incomplete && task->tables.format >= 4) {
+        task_add(task, EVENT_PROVIDER_REFUSED);
+        return false;
+    }
+    if (is_out || (account->is_admitted && !task->outsider.person.is_allowed))
+        return refuse(task, let_in_no_access);
     if (invites_admin(task) && account->role != ROLE_ADMIN)
         return refuse(task, "You have an account already, and an invitation does not change it. "
                             "An administrator, or `livetea accounts role LOGIN admin`, can.");
-    if (account->is_admitted && !task->outsider.person.is_allowed)
-        return refuse(task, "Your account at the provider no longer gives access to this chat.");
-    act_as(task, &account->id);
     task->proof = account->proof_number;
     return true;
 }
 
-/* The proxy's newcomer may be somebody who signed in another way until they were deactivated. */
-static bool has_deactivated_namesake(const struct task *task)
+/* A newcomer may be somebody who has signed in another way before. Leaves the login in the task. */
+static const struct account *find_namesake(struct task *task)
 {
     char stem[LOGIN_MAX + 1];
     make_stem(stem, slice_from(task->outsider.person.login));
-    const struct account *namesake = accounts_find_login(task->tables.accounts, slice_from(stem));
-    return task->outsider.way == WAY_PROXY && namesake != NULL && !namesake->is_active;
+    return task_find_login(task, slice_from(stem));
+}
+
+/* An erased account keeps its id, so its owner gets the next one. A proxy's login has only one. */
+static struct sender_id newcomer_id(const struct task *task)
+{
+    struct sender_id id = task->outsider.id;
+    const struct account *account;
+    while (task->outsider.way == WAY_PROVIDER &&
+           (account = accounts_find(task->tables.accounts, &id)) != NULL && account->is_erased)
+        id = derived_id(&id);
+    return id;
 }
 
 static bool plan_newcomer(struct task *task)
 {
     const struct outsider *outsider = &task->outsider;
-    const struct account *earlier = accounts_find(task->tables.accounts, &outsider->id);
+    struct sender_id id = newcomer_id(task);
+    const struct account *earlier = accounts_find(task->tables.accounts, &id);
+    const struct account *namesake = find_namesake(task);
     if (earlier != NULL && earlier->is_active && account_is_unfinished(earlier) &&
         !account_is_unclaimed(earlier)) {
         act_as(task, &earlier->id);
     } else if (task_field(task, "link").len > 0) {
-        if (!plan_invited(task, outsider->id, outsider->way == WAY_PROVIDER)) return false;
+        if (!plan_invited(task, id, outsider->way == WAY_PROVIDER)) return false;
     } else if (earlier != NULL && earlier->is_active) {
-        return refuse(task, "Your account has a password now. Please sign in with that.");
-    } else if (earlier != NULL || has_deactivated_namesake(task)) {
+        return refuse(task, earlier->has_identity
+                                ? "Your account is linked to another one at the provider now."
+                                : "Your account has a password now. Please sign in with that.");
+    } else if (earlier != NULL) {
         return task_reject(task, CHAT_DEACTIVATED);
     } else if (!outsider->person.is_allowed) {
         return refuse(task,
                       "You have no account here yet. Ask an administrator for an invitation. "
                       "If you have a password, sign in with it and link it in your settings.");
+    } else if (namesake != NULL && !namesake->is_active) {
+        return refuse(task, "The account with your login is deactivated. If it is not yours, ask "
+                            "an administrator for an invitation.");
     } else {
-        act_as(task, &outsider->id);
+        act_as(task, &id);
         task_add(task, EVENT_ACCOUNT_CREATED)->body.role = ROLE_MEMBER;
     }
+    /* Before a second account is created, the page offers to link the first one. */
+    if (outsider->way == WAY_PROVIDER && namesake != NULL && namesake->is_active &&
+        task->steps_count > 0 && task_field(task, "new").len == 0)
+        return task_fail(task, 409, "login_exists", NULL, "An account has your login already.");
     find_free_login(task, slice_from(outsider->person.login));
     (void)take_name(task, slice_from(outsider->person.name)); /* else the login is shown */
     plan_add_names(task);
@@ -297,28 +353,44 @@ static bool plan_newcomer(struct task *task)
     return true;
 }
 
-static void plan_let_in(struct task *task)
+static const struct account *find_known(const struct task *task)
 {
     const struct outsider *outsider = &task->outsider;
     const struct accounts *accounts = task->tables.accounts;
+    if (outsider->way == WAY_PROXY) return accounts_find(accounts, &outsider->id);
     const struct account *known =
-        outsider->way == WAY_PROXY
-            ? accounts_find(accounts, &outsider->id)
-            : accounts_find_identity(accounts, slice_from(outsider->person.identity));
-    const struct account *invited;
-    const struct credential *claim =
-        link_find_claim(&task->tables.directory, task_field(task, "link"), &invited);
-    bool is_planned;
-    if (outsider->proof != 0)
+        accounts_find_identity(accounts, slice_from(outsider->person.identity));
+    return known != NULL ? known
+                         : accounts_find_identity(accounts, slice_from(outsider->person.alias));
+}
+
+static void plan_let_in(struct task *task)
+{
+    const struct outsider *outsider = &task->outsider;
+    const struct account *known = find_known(task), *owner;
+    const struct credential *session = account_credential(known, task->session);
+    const struct credential *link =
+        link_find(&task->tables.directory, task_field(task, "link"), CREDENTIAL_RESET_LINK, &owner);
+    bool is_planned, returns = false;
+    if (outsider->only_renews && session == NULL) {
+        is_planned = task_reject(task, CHAT_SIGNED_OUT);
+    } else if (outsider->proof != 0) {
         is_planned = plan_linking(task, known);
-    else if (claim != NULL && outsider->way == WAY_PROVIDER)
-        is_planned = plan_claiming(task, invited, claim->number, known);
-    else if (known != NULL &&
-             (!known->is_active || !account_is_unfinished(known) || account_is_unclaimed(known)))
-        is_planned = plan_returning(task, known);
+    } else if (link != NULL && outsider->way == WAY_PROVIDER) {
+        is_planned = plan_relinking(task, owner, link->number, known);
+    } else {
+        returns = known != NULL && (!known->is_active || !account_is_unfinished(known) ||
+                                    account_is_unclaimed(known));
+        is_planned = returns ? plan_returning(task, known) : plan_newcomer(task);
+    }
+    if (!is_planned) return;
+    if (outsider->person.has_rules && outsider->person.is_allowed && task->tables.format >= 4 &&
+        !(returns && known->is_covered))
+        task_add(task, EVENT_PROVIDER_ALLOWED);
+    if (returns && session != NULL)
+        task_add(task, EVENT_SESSION_RENEWED)->body.number = session->number;
     else
-        is_planned = plan_newcomer(task);
-    if (is_planned) task_add_session(task, outsider->way);
+        task_add_session(task, outsider->way);
 }
 
 const struct action action_sign_in = {
@@ -338,6 +410,10 @@ const struct action action_reset = {
     .fields = FIELDS({.name = "link"}, {.name = "new_password"}, {.name = "code"}),
     .has_password = true,
     .plan = plan_reset};
-const struct action action_let_in = {.access = ACTION_GUEST,
-                                     .fields = FIELDS({.name = "link"}, {.name = "keep"}),
-                                     .plan = plan_let_in};
+const struct action action_let_in = {
+    .access = ACTION_GUEST,
+    .fields = FIELDS({.name = "link"}, {.name = "keep"}, {.name = "new"}),
+    .plan = plan_let_in};
+const struct action action_check_reset_link = {.access = ACTION_GUEST,
+                                               .fields = FIELDS({.name = "link"}, {.name = "code"}),
+                                               .plan = plan_check_reset_link};

@@ -81,7 +81,9 @@ struct outsider { /* somebody whom a provider or a proxy has named */
     enum sign_in_way way;
     struct sender_id id; /* of the account that they get */
     struct provider_person person;
-    uint64_t proof; /* links the caller's account: the number of its password, which was checked */
+    uint64_t proof;  /* links the caller's account: the number of its password, which was checked */
+    uint64_t factor; /* number of the second factor whose code came with a reset link, or 0 */
+    bool only_renews; /* the person has asked for nothing, so only task->session may go on */
 };
 
 struct task {

@@ -128,7 +128,10 @@ static void enter(struct form_page *page)
     site_add_cookie(ctx, &cookie);
     cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(account->login),
                      config_is_secure(ctx->thread->config));
-    form_page_redirect(page, page->back);
+    if (page->task->action == &action_sign_in && task_field(page->task, "then_link").len > 0)
+        oidc_begin(page, &(struct oidc_wish){.proof = page->task->proof});
+    else
+        form_page_redirect(page, page->back);
 }
 
 static void on_done(const struct task *task)
@@ -158,6 +161,7 @@ void form_page_start(struct form_page *page, struct task *task, const struct act
 {
     task->action = action;
     task->owner = page;
+    task->is_from_page = true;
     acting_start(page->ctx, page->request, task, on_done);
 }
 

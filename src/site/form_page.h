@@ -90,13 +90,19 @@ struct slice form_page_keep(struct form_page *page);
 /* ---- oidc.c ---- */
 
 struct oidc_wish {
-    struct slice link; /* an invitation, or empty */
-    bool keeps;        /* the browser's visitor is to be adopted */
-    uint64_t proof;    /* see struct outsider */
+    struct slice link;      /* an invitation or a reset link, or empty */
+    bool keeps;             /* the browser's visitor is to be adopted */
+    bool is_new;            /* the person wants a new account, although their login is taken */
+    bool is_silent;         /* it only renews the browser's session */
+    uint64_t proof, factor; /* see struct outsider */
 };
 
 /* Sends the browser to the provider. */
 void oidc_begin(struct form_page *page, const struct oidc_wish *wish);
+/* The same, silently, if its session has lapsed. Returns false if the caller must show the form. */
+bool oidc_renew(struct form_page *page);
+/* Starts action_let_in for task->outsider, also for a proxy's. It renews a lapsed session. */
+void oidc_let_in(struct form_page *page, struct task *task);
 
 /* ---- sign_in.c ---- */
 

@@ -2,10 +2,15 @@
  *
  * No node remembers a sign-in that has begun. A signed cookie has its state, so the browser may
  * come back to any node. The nonce and PKCE's verifier are derived from the state and the secret.
+ * Each sign-in has its own cookie, so several tabs can sign in at once.
+ *
+ * A browser whose session has lapsed is sent to the provider silently, with prompt=none. If that
+ * fails, /-/oidc shows the form, so there is no loop.
  *
  * A provider's failure never gives 502 or 503, because a proxy would then stop using this node.
  */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/clock.h"
 #include "base/log.h"
@@ -17,18 +22,23 @@
 enum {
     STATE_AGE_S = 30 * 60,
     STATE_SIZE = 16,
+    NAME_SIZE = 32,
+    TOGETHER_S = 10,     /* tabs that open within this time all renew silently */
+    ONCE_IN_S = 10 * 60, /* later ones show the form: the provider may never send them back */
     COOKIE_MAX = 3800,
     BACK_MAX = 800,
     WAIT_MS = 10000 /* for the provider, with the time in the queue; far below proxies' timeouts */
 };
 
-static const char cookie_name[] = "livetea-oidc";
+static const char shared_name[] = "livetea-oidc";   /* release 0.3.0 knows only this cookie */
+static const char tried_name[] = "livetea-renewal"; /* has the time of the last silent try */
 
 struct trip {
     struct form_page *page;
     struct sign_in_services *services;
     struct provider_line *line;
-    struct params state; /* the cookie's fields: state, at, uri, back, link, keep, proof */
+    struct params state;  /* the cookie's fields: see make_state */
+    char name[NAME_SIZE]; /* the cookie's */
     struct buf cookie, url;
     struct provider_flow flow;
     struct provider_person person;
@@ -77,55 +87,142 @@ static struct slice derive(struct trip *trip, const char *purpose, struct slice 
     return form_page_keep(trip->page);
 }
 
+static void name_cookie(struct trip *trip, struct slice state)
+{
+    state = slice_first(state, 8);
+    snprintf(trip->name, sizeof trip->name, "%s-%.*s", shared_name, (int)state.len, state.at);
+}
+
 static void take_state(struct trip *trip, struct slice fields)
 {
     params_read_form(&trip->state, fields);
     trip->flow.state = params_get(&trip->state, "state");
     trip->flow.redirect_uri = params_get(&trip->state, "uri");
+    trip->flow.is_silent = params_flag(&trip->state, "silent");
     trip->flow.nonce = derive(trip, "nonce\n", trip->flow.state);
     trip->flow.verifier = derive(trip, "verifier\n", trip->flow.state);
 }
 
-/* The browser comes back to the address at which it has its cookies. */
+/* The browser must come back to the address at which it has its cookies. A GET has no Origin, and
+ * a proxy may have replaced its Host, so only a known address counts then. */
+static struct slice origin_of(struct form_page *page)
+{
+    const struct config *config = page->ctx->thread->config;
+    struct slice origin = http_header_get(page->request, "Origin"), host = page->request->host;
+    if (context_is_read(page->ctx)) {
+        buf_printf(&page->text, "http%s://%.*s", config_is_secure(config) ? "s" : "", (int)host.len,
+                   host.at);
+        struct origin_request asked = {.origin = form_page_keep(page),
+                                       .host = config->http.behind_proxy ? slice_of("") : host};
+        origin = origins_allow(&page->ctx->api->origins, &asked) ? asked.origin : slice_of("");
+    }
+    return origin.len > 0 && origin.len <= URL_MAX ? origin : slice_from(config->http.public_url);
+}
+
 static void make_state(struct trip *trip, const struct oidc_wish *wish)
 {
-    const struct form_page *page = trip->page;
-    struct slice origin = http_header_get(page->request, "Origin");
+    struct form_page *page = trip->page;
     struct buf *out = &trip->cookie;
     uint8_t state[STATE_SIZE];
     crypto_random(state, sizeof state);
     buf_add(out, slice_of("state="));
     buf_add_hex(out, state, sizeof state);
-    buf_printf(out, "&at=%" PRId64 "&proof=%" PRIu64 "&keep=%s&link=", clock_wall_ms() / 1000,
-               wish->proof, wish->keeps ? "on" : "");
+    buf_printf(out, "&at=%" PRId64 "&proof=%" PRIu64 "&factor=%" PRIu64 "&keep=%s&new=%s&silent=%s",
+               clock_wall_ms() / 1000, wish->proof, wish->factor, wish->keeps ? "on" : "",
+               wish->is_new ? "on" : "", wish->is_silent ? "true" : "");
+    buf_add(out, slice_of("&link="));
     buf_add(out, wish->link);
     buf_add(out, slice_of("&uri="));
-    text_escape_url(out, origin.len > 0 && origin.len <= URL_MAX
-                             ? origin
-                             : slice_from(page->ctx->thread->config->http.public_url));
+    text_escape_url(out, origin_of(page));
     buf_add(out, slice_of("/-/oidc&back="));
     text_escape_url(out, page->back.len <= BACK_MAX ? page->back : slice_of("/"));
     take_state(trip, buf_slice(out));
+    name_cookie(trip, trip->flow.state);
 }
 
-static void add_cookie(struct trip *trip, struct buf *headers)
+static void end_cookie(struct request_context *ctx, const char *path, int age_s)
+{
+    buf_printf(&ctx->headers, "; Path=%s; Max-Age=%d; HttpOnly; SameSite=Lax%s\r\n", path, age_s,
+               config_is_secure(ctx->thread->config) ? "; Secure" : "");
+}
+
+static void add_cookie(struct trip *trip, const char *name)
 {
     struct slice code = derive(trip, "cookie\n", buf_slice(&trip->cookie));
-    buf_printf(
-        headers, "Set-Cookie: %s=%.*s.%.*s; Path=/-/oidc; Max-Age=%d; HttpOnly; SameSite=Lax%s\r\n",
-        cookie_name, (int)code.len, code.at, (int)trip->cookie.len, trip->cookie.at,
-        (int)STATE_AGE_S, config_is_secure(trip->page->ctx->thread->config) ? "; Secure" : "");
+    buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=%.*s.%.*s", name, (int)code.len, code.at,
+               (int)trip->cookie.len, trip->cookie.at);
+    end_cookie(trip->page->ctx, "/-/oidc", STATE_AGE_S);
+}
+
+static void forget_cookie(struct trip *trip)
+{
+    buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=", trip->name);
+    end_cookie(trip->page->ctx, "/-/oidc", 0);
 }
 
 static bool read_cookie(struct trip *trip)
 {
-    struct slice fields = http_cookie_get(trip->page->request, cookie_name);
+    struct slice state = params_get(&trip->page->query, "state");
+    if (state.len == 0) return false;
+    name_cookie(trip, state);
+    struct slice fields = http_cookie_get(trip->page->request, trip->name);
+    if (fields.len == 0) fields = http_cookie_get(trip->page->request, shared_name);
     struct slice given = slice_cut(&fields, '.'), code = derive(trip, "cookie\n", fields);
     if (given.len != code.len || !crypto_equal(given.at, code.at, code.len)) return false;
+    buf_add(&trip->cookie, fields);
     take_state(trip, fields);
     trip->page->back = arena_keep(&trip->page->arena, params_get(&trip->state, "back"));
     return clock_wall_ms() / 1000 - (int64_t)params_number(&trip->state, "at", 0) <= STATE_AGE_S &&
-           slice_equal(trip->flow.state, params_get(&trip->page->query, "state"));
+           slice_equal(trip->flow.state, state);
+}
+
+/* ---- letting somebody in ---- */
+
+const struct credential *site_lapsed_session(const struct request_context *ctx,
+                                             const struct account **account)
+{
+    struct directory directory = web_thread_directory(ctx->thread);
+    struct credential_ref ref = session_ref(&ctx->caller.cookie.session);
+    return directory_find_in(&directory, &ref, STANDING_LAPSED, account);
+}
+
+static void show_refusal(struct form_page *page)
+{
+    const struct provider_person *person = &page->task->outsider.person;
+    char user[2 * PROVIDER_NAME_MAX], answer[2 * ERRMSG_MAX], claims[2 * ERRMSG_MAX];
+    if (page->status == 403 && page->task->outsider.way == WAY_PROVIDER)
+        log_warn("sign-in refused", "user=%s claims=%s answer=%s",
+                 log_quote(user, sizeof user, slice_from(person->login)),
+                 log_quote(claims, sizeof claims, slice_from(person->reason.text)),
+                 log_quote(answer, sizeof answer, page->view.error));
+    sign_in_show(page);
+}
+
+/* The task has made no session: it has renewed one, or has ended them all. */
+static bool on_no_session(struct form_page *page)
+{
+    const struct account *account;
+    if (page->task->steps[0].kind == EVENT_PROVIDER_REFUSED)
+        form_page_fail(page, 403, let_in_no_access);
+    else if (site_lapsed_session(page->ctx, &account) != NULL) /* a redirect would loop */
+        form_page_fail(page, 409,
+                       "Your session cannot be renewed, because a node's clock is wrong.");
+    else
+        form_page_redirect(page, page->back);
+    return true;
+}
+
+void oidc_let_in(struct form_page *page, struct task *task)
+{
+    const struct account *account;
+    const struct credential *lapsed = site_lapsed_session(page->ctx, &account);
+    if (lapsed != NULL)
+        task->session = lapsed->number;
+    else if (!task->outsider.only_renews) /* which another tab may have done */
+        task->session = 0;
+    page->show = show_refusal;
+    page->on_success = on_no_session;
+    form_page_start(page, task, &action_let_in);
 }
 
 /* ---- requests to the provider ---- */
@@ -169,7 +266,9 @@ static void on_begun(void *owner)
 {
     struct trip *trip = owner;
     if (!has_worked(trip)) return;
-    add_cookie(trip, &trip->page->ctx->headers);
+    const struct report *report = trip->page->ctx->thread->report;
+    add_cookie(trip, trip->name);
+    if (report != NULL && report->cluster.format < 4) add_cookie(trip, shared_name);
     form_page_redirect(trip->page, buf_slice(&trip->url));
     trip_free(trip);
 }
@@ -180,6 +279,38 @@ void oidc_begin(struct form_page *page, const struct oidc_wish *wish)
     page->task = NULL; /* it is freed before the provider answers */
     make_state(trip, wish);
     ask(trip, run_begin, on_begun);
+}
+
+static void on_caught_up(void *owner, int status)
+{
+    struct form_page *page = owner;
+    const struct account *account;
+    struct directory directory = web_thread_directory(page->ctx->thread);
+    struct credential_ref ref = session_ref(&page->ctx->caller.cookie.session);
+    context_update(page->ctx);
+    if (directory_find(&directory, &ref, &account) != NULL) /* another node has renewed it */
+        form_page_redirect(page, page->back);
+    else if (status == 0 || status == ERR_BUSY)
+        oidc_begin(page, &(struct oidc_wish){.is_silent = true});
+    else
+        sign_in_show(page);
+}
+
+bool oidc_renew(struct form_page *page)
+{
+    const struct account *account;
+    const struct credential *lapsed = site_lapsed_session(page->ctx, &account);
+    uint64_t now_s = (uint64_t)clock_wall_ms() / 1000, tried_s = 0;
+    if (lapsed == NULL || lapsed->way != WAY_PROVIDER || page->view.provider.len == 0) return false;
+    (void)slice_to_u64(http_cookie_get(page->request, tried_name), &tried_s);
+    if (tried_s > now_s + TOGETHER_S || tried_s + ONCE_IN_S < now_s) {
+        buf_printf(&page->ctx->headers, "Set-Cookie: %s=%" PRIu64, tried_name, now_s);
+        end_cookie(page->ctx, "/-/sign-in", ONCE_IN_S);
+    } else if (tried_s + TOGETHER_S < now_s) {
+        return false;
+    }
+    web_thread_barrier(page->ctx->thread, on_caught_up, page);
+    return true;
 }
 
 static void run_finish(void *owner)
@@ -198,18 +329,37 @@ static void on_finished(void *owner)
     }
     struct form_page *page = trip->page;
     struct task *task = acting_new(page->ctx, page->request);
-    struct slice fields = http_cookie_get(page->request, cookie_name);
-    task->outsider = (struct outsider){.way = WAY_PROVIDER, .person = trip->person};
+    const struct account *falls_short = site_short_account(page->ctx);
+    task->outsider = (struct outsider){.way = WAY_PROVIDER,
+                                       .person = trip->person,
+                                       .proof = params_number(&trip->state, "proof", 0),
+                                       .factor = params_number(&trip->state, "factor", 0),
+                                       .only_renews = trip->flow.is_silent};
     sender_id_of_session(&task->outsider.id, slice_from(trip->person.identity));
-    task->outsider.proof = params_number(&trip->state, "proof", 0);
-    params_read_form(&task->params, fields); /* for "link" and "keep" */
+    if (falls_short != NULL && task->outsider.proof != 0) {
+        task->actor = principal_of(falls_short);
+        task->account = falls_short->id;
+    }
+    params_read_form(&task->params, buf_slice(&trip->cookie)); /* for "link", "keep" and "new" */
+    forget_cookie(trip);
     trip_free(trip);
-    form_page_start(page, task, &action_let_in);
+    oidc_let_in(page, task);
 }
 
 static void fail_as_told(struct trip *trip, struct slice error)
 {
     struct errmsg message;
+    char code[160], description[ERRMSG_MAX];
+    if (!slice_is(error, "login_required"))
+        log_warn("the provider refused a sign-in", "error=%s description=%s",
+                 log_quote(code, sizeof code, error),
+                 log_quote(description, sizeof description,
+                           params_get(&trip->page->query, "error_description")));
+    if (trip->flow.is_silent) {
+        forget_cookie(trip);
+        fail(trip, 200, ""); /* only the form */
+        return;
+    }
     if (slice_is(error, "access_denied") || !text_is_ascii(error) || error.len == 0)
         errmsg_set(&message, "The provider did not sign you in.");
     else
@@ -228,7 +378,7 @@ void handle_oidc(struct request_context *ctx, const struct http_request *request
     trip->flow.code = params_get(&page->query, "code");
     trip->flow.issuer = params_get(&page->query, "iss");
     if (!read_cookie(trip))
-        fail(trip, 400, "This sign-in took too long, or began in another browser or tab.");
+        fail(trip, 400, "This sign-in took too long, or began in another browser.");
     else if (trip->flow.code.len == 0)
         fail_as_told(trip, params_get(&page->query, "error"));
     else if (guesses_count(&trip->services->guesses, &trip->guess, &guesser, clock_ms()) > 0)

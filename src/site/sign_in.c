@@ -12,6 +12,9 @@ struct sign_in_page {
     struct slice outside_name; /* "with Example ID", "as kari"; empty: only passwords */
     struct slice visitor;      /* the name that this browser had in the open cluster */
     struct slice login, name, password, code;
+    struct slice another_action; /* of the form for a second account; empty: there is none */
+    bool links;                  /* signing in leads on to the provider */
+    bool has_lapsed, outside_asks_code;
     bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
     bool joins_as_admin, joins_by_password, asks_code;
     bool at_login, at_name, at_password, at_code; /* the field that has the focus */
@@ -60,6 +63,30 @@ static struct slice typed_password(const struct form_page *page, const struct ac
                                                  : form_page_typed(page, action, field);
 }
 
+/* The provider has named a newcomer whose login is taken. */
+static void offer_link(struct form_page *page, struct sign_in_page *view)
+{
+    struct slice link = task_field(page->task, "link");
+    view->heading = "Is this your account?";
+    view->login = slice_from(page->task->login);
+    buf_printf(&page->text,
+               "The login %s exists here already. If it is yours, enter its password once. From "
+               "then on you sign in with %.*s.",
+               page->task->login, (int)view->f.provider.len, view->f.provider.at);
+    view->intro = form_page_keep(page);
+    if (link.len > 0) buf_printf(&page->text, "/-/join/%.*s", (int)link.len, link.at);
+    view->another_action = link.len > 0 ? form_page_keep(page) : view->action;
+    view->keeps = task_field(page->task, "keep").len > 0;
+    view->f.error = view->outside_name = slice_of("");
+    view->links = view->at_password = true;
+    view->has_both = view->at_login = view->has_lapsed = false;
+}
+
+static bool has_failed_as(const struct form_page *page, const char *code)
+{
+    return page->task != NULL && slice_is(slice_from(page->task->outcome.code), code);
+}
+
 static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
 {
     struct slice done = params_get(&page->query, "done");
@@ -86,7 +113,11 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
         view->f.notice =
             slice_of("This browser is signed out. The cluster could not be reached, so "
                      "end the session in your settings when you are back.");
+    const struct account *account;
+    view->has_lapsed = site_lapsed_session(page->ctx, &account) != NULL;
+    view->links = form_page_typed(page, &action_sign_in, "then_link").len > 0;
     offer_outside(page, view);
+    if (has_failed_as(page, "login_exists")) offer_link(page, view);
 }
 
 static void fill_join(struct form_page *page, struct sign_in_page *view, enum role role,
@@ -135,7 +166,8 @@ static void fill_reset(struct form_page *page, struct sign_in_page *view,
     view->at_code = form_page_blames(page, &action_reset, "code");
     view->at_password = !view->at_code;
     if (account_is_unclaimed(account)) fill_welcome(page, view, account);
-    if (account_is_unclaimed(account) || !view->resets) offer_outside(page, view);
+    view->outside_asks_code = account->has_factor;
+    offer_outside(page, view);
 }
 
 static void fill_link(struct form_page *page, struct sign_in_page *view)
@@ -184,6 +216,30 @@ void sign_in_show(struct form_page *page)
 
 /* ---- requests ---- */
 
+static bool on_link_checked(struct form_page *page)
+{
+    oidc_begin(page, &(struct oidc_wish){.link = page->link, .factor = page->task->factor});
+    return true;
+}
+
+static bool on_signed_out(struct form_page *page)
+{
+    form_page_redirect(page, slice_of("/-/sign-in?done=out"));
+    return true;
+}
+
+/* A lapsed session opens no settings, and would go on getting pushes. */
+static void sign_out(struct form_page *page, struct task *task, const struct account *account)
+{
+    struct request_context *ctx = page->ctx;
+    task->actor = principal_of(account);
+    task->account = account->id;
+    task->session = ctx->caller.cookie.session.number;
+    task_set_field(task, "id", slice_of("current"));
+    page->on_success = on_signed_out;
+    form_page_start(page, task, &action_end_session);
+}
+
 static void post(struct form_page *page)
 {
     static const struct form forms[] = {
@@ -195,16 +251,23 @@ static void post(struct form_page *page)
     };
     struct task *task = form_page_read(page);
     if (task == NULL) return;
-    task->is_from_page = true;
-    bool is_outside = slice_is(task_field(task, "do"), "let-in");
-    if (!is_outside || task->outcome.status != 0 ||
-        (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider))) {
+    const struct account *account;
+    struct slice name = task->outcome.status == 0 ? task_field(task, "do") : slice_of("");
+    if (slice_is(name, "sign-out") && site_lapsed_session(page->ctx, &account) != NULL) {
+        sign_out(page, task, account);
+    } else if (!slice_is(name, "let-in")) {
         form_page_post(page, task, forms);
-        return;
+    } else if (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider)) {
+        oidc_let_in(page, task);
+    } else if (page->ctx->route == ROUTE_RESET) {
+        page->on_success = on_link_checked;
+        form_page_start(page, task, &action_check_reset_link);
+    } else {
+        oidc_begin(page, &(struct oidc_wish){.link = page->link,
+                                             .keeps = task_field(task, "keep").len > 0,
+                                             .is_new = task_field(task, "new").len > 0});
+        task_free(task);
     }
-    oidc_begin(page,
-               &(struct oidc_wish){.link = page->link, .keeps = task_field(task, "keep").len > 0});
-    task_free(task);
 }
 
 static void on_barrier(void *owner, int status)
@@ -235,12 +298,14 @@ static void get_sign_in(struct form_page *page)
         buf_add(&page->text, slice_of("/-/security?back="));
         text_escape_url(&page->text, page->back);
         form_page_redirect(page, form_page_keep(page));
-    } else if (wants_form || params_has(&page->query, "done") || !read_proxy(page, &named)) {
+    } else if (wants_form || params_has(&page->query, "done")) {
         sign_in_show(page);
-    } else {
+    } else if (read_proxy(page, &named)) {
         struct task *task = acting_new(page->ctx, page->request);
         task->outsider = named;
-        form_page_start(page, task, &action_let_in);
+        oidc_let_in(page, task);
+    } else if (!oidc_renew(page)) {
+        sign_in_show(page);
     }
 }
 

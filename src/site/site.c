@@ -104,7 +104,12 @@ void site_send_to_sign_in(struct request_context *ctx, const struct http_request
 {
     if (site_is_closed(ctx, request)) return;
     LOCAL_BUF(path, HTTP_BODY_MAX);
+    const struct account *account;
+    const struct credential *lapsed = site_lapsed_session(ctx, &account);
     site_add_sign_in_path(&path, site_own_path(request->target));
+    /* A form must not renew a session silently: it may be the one for signing out. */
+    if (lapsed != NULL && lapsed->way == WAY_PROVIDER && !context_is_read(ctx))
+        buf_printf(&path, "%cpassword", slice_contains(buf_slice(&path), "?") ? '&' : '?');
     site_redirect(ctx, buf_slice(&path));
 }
 

@@ -35,6 +35,9 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed);
 /* Returns the path if it is one of this site and safe in a header, else "/". */
 struct slice site_own_path(struct slice path);
 void site_add_sign_in_path(struct buf *out, struct slice back);
+/* Returns the browser's session if it has lapsed, or NULL. */
+const struct credential *site_lapsed_session(const struct request_context *ctx,
+                                             const struct account **account);
 /* Does a posted form have the session's CSRF token? */
 bool site_has_csrf(const struct request_context *ctx, const struct params *params,
                    const struct session *session);

@@ -76,8 +76,8 @@ endforeach()
 
 foreach(name uploads old_pages login oidc installed access by_hand guide accounts alert_storm
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
-        setup slack_api slack_claim slack_move smuggling team_api team_switch threads_api upgrade
-        upgrade_team watching reserve moving audit)
+        second_factor setup slack_api slack_claim slack_move smuggling team_api team_switch threads_api upgrade
+        upgrade_team watching reserve moving provider_decides audit)
     livetea_e2e(${name} system)
 endforeach()
 

@@ -6,114 +6,15 @@ import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { Cluster, freePorts } from '../lib/cluster.mjs';
-import { json, postJson, request } from '../lib/http.mjs';
+import { freePorts } from '../lib/cluster.mjs';
+import { postJson, request } from '../lib/http.mjs';
 import { goOffline } from '../lib/offline.mjs';
 import { Proxy } from '../lib/proxy.mjs';
 import { pause, until } from '../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);
-const { Agent, Glewlwyd, OidcProvider, StandIn, clientSecret, keys, makeKey, people, signJwt } = await import('../lib/providers.mjs');
-
-const password = 'correct horse';
-
-/* A cluster with accounts, and its provider. */
-class Team {
-  async start(Kind, nodes = 1, options = []) {
-    this.cluster = await Cluster.prepare({ nodes, options: ['--log-level', 'debug', ...options] });
-    [this.node] = this.cluster.nodes;
-    this.url = this.node.url;
-    this.secretFile = path.join(this.cluster.dir, 'oidc-secret');
-    fs.writeFileSync(this.secretFile, `${clientSecret}\n`);
-    this.provider = await new Kind().start(this.cluster.nodes.map(node => `${node.url}/-/oidc`), this.cluster.dir);
-    await this.configure();
-    await this.accounts('enable');
-  }
-
-  /* Starts the nodes again. A sanitizer's report would change their exit code. */
-  async configure({ client = 'rsa', allow = 'invited', env = {} } = {}) {
-    await this.#stopNodes();
-    this.cluster.env = { LIVETEA_ACCOUNTS_OIDC_ISSUER: this.provider.issuer, LIVETEA_ACCOUNTS_OIDC_CLIENT_ID: client,
-      LIVETEA_ACCOUNTS_OIDC_NAME: 'Example ID', LIVETEA_ACCOUNTS_OIDC_ALLOW: allow, ...env,
-      ...(client === 'public' ? {} : { LIVETEA_ACCOUNTS_OIDC_SECRET_FILE: this.secretFile }) };
-    for (const node of this.cluster.nodes) node.start();
-    await this.cluster.ready();
-  }
-
-  async #stopNodes() {
-    await Promise.all(this.cluster.up.map(async node => assert.equal(await node.stop(), 0, node.logTail(60))));
-  }
-
-  async stop() {
-    try {
-      await this.#stopNodes();
-    } finally {
-      await this.provider.stop();
-      await this.cluster.down();
-    }
-  }
-
-  async accounts(...args) {
-    const { code, out, err } = await this.cluster.cli(['accounts', ...args], { input: `${password}\n` });
-    assert.equal(code, 0, err);
-    return out.trim();
-  }
-
-  /* Resolves to the path of a new invitation. */
-  async invite() { return /\/-\/join\/\S+/.exec(await this.accounts('invite'))[0]; }
-
-  withPassword(login) { return postJson(`${this.url}/api/sessions`, { login, password }); }
-}
-
-/* The error that a page shows. */
-const errorOf = answer => (/role="alert">([^<]*)/.exec(answer.text)?.[1] ?? `${answer.status}, and no error`).replaceAll('&#39;', "'").replaceAll('&quot;', '"');
-
-let visitors = 0;
-
-/* A browser without a screen, with an address of its own. */
-class Visitor extends Agent {
-  constructor(team, url = team.url) {
-    super();
-    Object.assign(this, { team, url, localAddress: `127.0.1.${1 + visitors++ % 250}` });
-  }
-
-  async submit(where, fields) {
-    const page = await this.send(this.url + where);
-    return this.form(this.url + where, { _csrf_token: /name="_csrf_token" value="([^"]+)"/.exec(page.text)[1], ...fields });
-  }
-
-  begin(where = '/-/sign-in?password') { return this.submit(where, { do: 'let-in' }); }
-
-  /* Resolves to the URL with which the provider sends the browser back. */
-  async atProvider(login, begun = this.begin()) {
-    const answer = await begun;
-    assert.equal(answer.status, 303, errorOf(answer));
-    return this.team.provider.signIn(answer.headers.location, login);
-  }
-
-  async comeBack(login, begun) { return this.send(await this.atProvider(login, begun)); }
-
-  /* Resolves to the account. */
-  async enters(login, begun) {
-    const answer = await this.comeBack(login, begun);
-    assert.equal(answer.status, 303, errorOf(answer));
-    return this.api('me');
-  }
-
-  async isRefused(login, error, begun) {
-    assert.match(errorOf(await this.comeBack(login, begun)), error);
-    await this.isOutside();
-  }
-
-  async isOutside() { assert.equal((await this.send(`${this.url}/api/rooms`)).status, 401); }
-
-  /* Reads the API with a token from the settings. */
-  async api(where) {
-    const page = await this.submit('/-/settings', { do: 'token' });
-    const authorization = `Bearer ${/id="secret"[^>]* value="([^"]+)"/.exec(page.text)[1]}`;
-    return (await json(`${this.url}/api/${where}`, { headers: { authorization } })).value;
-  }
-}
+const { Glewlwyd, OidcProvider, StandIn, clientSecret, keys, makeKey, people, signJwt } = await import('../lib/providers.mjs');
+const { Team, Visitor, errorOf, password } = await import('../lib/provider_team.mjs');
 
 const noAccount = /You have no account here yet/;
 
@@ -121,29 +22,29 @@ for (const [name, Kind] of [['oidc-provider', OidcProvider], ['glewlwyd', Glewlw
   describe(name, { skip: skip || Kind.problem }, () => {
     const team = new Team();
     const visitor = () => new Visitor(team);
-    const invited = async login => {
+    const invited = async (login, fields) => {
       const one = visitor();
-      return one.enters(login, one.begin(await team.invite()));
+      return one.enters(login, one.begin(await team.invite(), fields));
     };
     before(() => team.start(Kind));
     after(() => team.stop());
 
-    test('a newcomer needs an invitation, and then signs in again for a day (RS256)', async () => {
+    test('a newcomer needs an invitation, and then signs in again (RS256)', async () => {
       await visitor().isRefused('kari', noAccount);
       const me = await invited('kari');
       assert.deepEqual([me.login, me.name, me.role], ['kari', 'Kari Nordmann', 'member']);
       const again = visitor();
       assert.equal((await again.enters('kari')).id, me.id);
       const { sessions } = await again.api('sessions');
-      assert.deepEqual(sessions.map(one => Date.parse(one.expires_at) - Date.parse(one.created_at)), [86_400_000, 86_400_000]);
+      assert.deepEqual(sessions.map(one => Date.parse(one.expires_at) - Date.parse(one.created_at)), [30 * 86_400_000, 30 * 86_400_000]);
     });
 
     test('an equal email address or user name takes over no account (superseriousbusiness/gotosocial#917)', async () => {
       await team.accounts('add', 'ola', '--password-stdin', '--admin');
       await visitor().isRefused('twin', noAccount);
       await visitor().isRefused('ola', noAccount);
-      assert.equal((await invited('twin')).login, 'kari-2');
-      const ola = await invited('ola');
+      assert.equal((await invited('twin', { new: 'on' })).login, 'kari-2');
+      const ola = await invited('ola', { new: 'on' });
       assert.deepEqual([ola.login, ola.role], ['ola-2', 'member']);
       assert.equal((await team.withPassword('ola')).status, 201);
     });
@@ -335,6 +236,7 @@ describe('a provider that misbehaves', { skip }, () => {
   });
 
   test('huge and broken responses are errors', async () => {
+    await team.configure({ allow }); // a node keeps good keys
     const huge = good => ({ ...good, more: 'x'.repeat(600_000) });
     const key = changes => () => ({ keys: [{ ...keys.RS256.public, ...changes }] });
     for (const [some, error] of [
@@ -448,14 +350,14 @@ describe('a provider that misbehaves', { skip }, () => {
   test('a provider that hangs delays no password, and keeps no queue of people waiting', async () => {
     const kari = visitor(), back = await kari.atProvider('kari'), held = hold('token');
     const answers = [];
-    const all = Array.from({ length: 40 }, async () => { answers.push(await kari.send(back)); });
-    await until('the queue is full', () => answers.length > 0 && held.length > 0);
+    const all = Array.from({ length: 80 }, async () => { answers.push(await kari.send(back)); });
+    await until('further ones are refused', () => answers.length > 0 && held.length > 0);
     assert.equal((await team.withPassword('admin')).status, 201);
     assert.ok(answers.length < all.length);
     await Promise.all(all);
     // nginx would take a node out of service for 502 or 503.
     assert.deepEqual(new Set(answers.map(answer => answer.status)), new Set([429, 424]));
-    for (const answer of answers) assert.match(errorOf(answer), /^Too many people are waiting|^The provider failed: \S+ did not answer in time\.$/);
+    for (const answer of answers) assert.match(errorOf(answer), /^There were too many|^The provider failed: \S+ did not answer in time\.$/);
   });
 
   test('a node stops cleanly while it waits, and has logged no secret', async () => {
@@ -482,7 +384,8 @@ describe('a provider that misbehaves', { skip }, () => {
     faults({ metadata: good => ({ ...good, token_endpoint: good.token_endpoint.replace('https', 'http') }) });
     assert.match(errorOf(await visitor().begin()), /token_endpoint is missing or does not use https/);
     faults({ claims: member });
-    const kari = visitor(), begun = await kari.begin();
+    // The issuer has changed.
+    const kari = visitor(), begun = await kari.begin(undefined, { new: 'on' });
     assert.equal(new URL(begun.headers.location).searchParams.get('scope'), 'openid profile groups');
     await kari.enters('kari', begun);
   });

@@ -44,9 +44,9 @@ async function claim(link) {
 }
 
 /* Resolves to the response to the browser's return from the provider, and to its settings page. */
-async function throughProvider(where, login) {
+async function throughProvider(where, login, fields = {}) {
   const agent = new Agent(), page = await agent.send(node.url + where);
-  const begun = await agent.form(node.url + where, { _csrf_token: /name="_csrf_token" value="([^"]+)"/.exec(page.text)[1], do: 'let-in' });
+  const begun = await agent.form(node.url + where, { _csrf_token: /name="_csrf_token" value="([^"]+)"/.exec(page.text)[1], do: 'let-in', ...fields });
   return [await agent.send(provider.signIn(begun.headers.location, login)), (await agent.send(`${node.url}/-/settings`)).text];
 }
 
@@ -94,7 +94,8 @@ describe('imported people', { skip, timeout: deadline(600_000) }, () => {
   test('an equal login, name or address opens no account', async () => {
     assert.equal((await ask(node, 'POST /api/sessions', null, { login: 'kari', password })).status, 401);
     provider.faults.claims = claims => ({ ...claims, email: 'kari@tea.example', email_verified: true, name: 'kari Nordmann' });
-    assert.match((await throughProvider('/-/sign-in', 'kari'))[1], /\bkari-2\b/);
+    assert.match((await throughProvider('/-/sign-in', 'kari'))[0].text, /Is this your account/);
+    assert.match((await throughProvider('/-/sign-in', 'kari', { new: 'on' }))[1], /\bkari-2\b/);
     provider.faults = {};
     for (const name of ['kari', 'UKARI', 'kari@tea.example']) await new Guest(node, { headers: { 'x-remote-user': name } }).open('/');
     const stranger = new Guest(node);

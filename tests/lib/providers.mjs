@@ -1,8 +1,8 @@
 // OpenID Connect providers on loopback: two real ones, and a stand-in that can misbehave.
 // Start them only after goOffline (offline.mjs).
 //
-// Each has an `issuer`, and knows the clients and people below. `signIn(url, login)` does what a
-// person does at the provider, and resolves to the URL to which it sends the browser back.
+// Each has an `issuer`, and knows the clients and people below. `signIn(url, login, agent)` does
+// what a person does at the provider, and resolves to the URL to which it sends the browser back.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import crypto from 'node:crypto';
@@ -89,7 +89,8 @@ export class OidcProvider extends Served {
       cookies: { keys: ['for a test'] },
       pkce: { required: () => true },
       claims: { profile: ['name', 'preferred_username', 'groups'], email: ['email', 'email_verified'] },
-      ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
+      // ID tokens must also be valid at nodes with a shifted clock.
+      ttl: { AccessToken: 600, Grant: 600, IdToken: 30 * 86_400, Interaction: 600, Session: 600 },
       findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, ...people[sub] }) }),
     });
     provider.use(async (context, next) => { // its pages would load a font from the internet
@@ -99,8 +100,7 @@ export class OidcProvider extends Served {
     return this.listen(provider.callback());
   }
 
-  async signIn(url, login) {
-    const agent = new Agent();
+  async signIn(url, login, agent = new Agent()) {
     for (let step = 0; step < 8 && url.startsWith(this.issuer); step++) {
       let answer = await agent.send(url);
       const prompt = /name="prompt" value="(\w+)"/.exec(answer.text)?.[1];
@@ -129,7 +129,7 @@ export class Glewlwyd {
       'boolean-value-true': 'true', 'boolean-value-false': 'false' });
     await admin.json('POST', `${this.api}/mod/plugin/`, { module: 'oidc', name: 'oidc', display_name: 'oidc', parameters: {
       iss: this.issuer, 'jwks-private': JSON.stringify(privateKeys), 'default-kid': 'RS256', 'client-sign_kid-parameter': 'sign_kid', 'jwks-show': true,
-      'access-token-duration': 600, 'refresh-token-duration': 600, 'code-duration': 600, 'auth-type-code-enabled': true,
+      'access-token-duration': 30 * 86_400, 'refresh-token-duration': 600, 'code-duration': 600, 'auth-type-code-enabled': true,
       'pkce-allowed': true, 'pkce-required': true, 'subject-type': 'public', 'allowed-scope': ['openid'], 'name-claim': 'mandatory', 'email-claim': 'mandatory',
       claims: [claim('preferred_username', 'string'), claim('groups', 'string'), claim('email_verified', 'boolean')] } });
     for (const [id, alg] of Object.entries(clients)) {
@@ -164,8 +164,7 @@ export class Glewlwyd {
   }
 
   /* Sends the requests that its login page sends. */
-  async signIn(url, login) {
-    const agent = new Agent();
+  async signIn(url, login, agent = new Agent()) {
     await agent.json('POST', `${this.api}/auth/`, { username: login, password: 'password' });
     await agent.json('PUT', `${this.api}/auth/grant/${new URL(url).searchParams.get('client_id')}`, { scope: 'openid' });
     const answer = await agent.send(`${url}&g_continue`);
@@ -219,7 +218,7 @@ export class StandIn extends Served {
     if (name === 'keys') return { keys: Object.values(keys).map(key => key.public) };
     if (name === 'userinfo') return { sub: this.#codes.get(incoming.headers.authorization.slice('Bearer '.length)).sub };
     const code = incoming.form.get('code'), now = Math.floor(Date.now() / 1000);
-    const correct = { iss: issuer, iat: now, exp: now + 600, ...this.#codes.get(code) };
+    const correct = { iss: issuer, iat: now, exp: now + 30 * 86_400, ...this.#codes.get(code) };
     const claims = faults.claims?.(correct) ?? correct;
     return { access_token: code, token_type: 'Bearer', id_token: faults.idToken ? faults.idToken(claims) : signJwt(claims, keys.RS256) };
   }

@@ -112,6 +112,8 @@ export class PushService {
   hangs = false;
   /** For loads: only every n-th request is decrypted. The others have no `payload` and `text`. */
   decryptsEvery = 1;
+  /** How far the sender's clock is shifted. */
+  aheadMs = 0;
   #devices = new Map();
   #tokens = new Map();
   #onceOnly = new Set();
@@ -147,7 +149,7 @@ export class PushService {
 
   #checkToken(authorization, device) {
     if (!this.#tokens.has(authorization)) this.#tokens.set(authorization, readToken(authorization));
-    const claims = this.#tokens.get(authorization), left = claims.exp - Date.now() / 1000;
+    const claims = this.#tokens.get(authorization), left = claims.exp - (Date.now() + this.aheadMs) / 1000;
     demand(claims.k === device.key, 403, 'k is not the key that subscribed');
     demand(claims.aud === this.origin, 403, `aud is ${claims.aud}`);
     demand(Number.isInteger(claims.exp) && left > 0 && left <= DAY_S, 403, `exp is ${claims.exp}`);

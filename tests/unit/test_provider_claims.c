@@ -1,0 +1,93 @@
+/* What accounts.oidc_allow makes of the claims that providers document. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "auth/provider.h"
+#include "base/json.h"
+
+#define GOOGLE "https://accounts.google.com"
+#define OTHER  "https://id.example"
+#define GINA   "\"email\":\"gina@example.com\""
+
+static struct provider_person describe(const char *issuer, const char *allow, const char *claims,
+                                       bool lacks_userinfo)
+{
+    static struct config config;
+    struct provider_person person;
+    struct json *parsed;
+    snprintf(config.accounts.oidc_issuer, sizeof config.accounts.oidc_issuer, "%s", issuer);
+    snprintf(config.accounts.oidc_allow, sizeof config.accounts.oidc_allow, "%s", allow);
+    assert_int_equal(json_parse(&parsed, slice_from(claims), NULL), 0);
+    provider_describe(&person, &config, parsed, NULL, lacks_userinfo);
+    json_free(parsed);
+    return person;
+}
+
+static void each_refusal_names_its_claim(void **state)
+{
+    static const struct {
+        const char *issuer, *allow, *claims, *reason;
+    } cases[] = {
+        {GOOGLE, "domain:example.com", "{" GINA ",\"email_verified\":true,\"hd\":\"example.com\"}",
+         ""},
+        {GOOGLE, "domain:example.com", "{" GINA ",\"email_verified\":true}",
+         "domain:example.com: hd is missing"},
+        /* Entra */
+        {OTHER, "domain:example.com", "{" GINA ",\"xms_edov\":true}", ""},
+        {OTHER, "domain:example.com", "{" GINA ",\"xms_edov\":false}",
+         "domain:example.com: email_verified is missing, and xms_edov is not true"},
+        {OTHER, "domain:example.com", "{}", "domain:example.com: email is missing"},
+        /* Okta, and Keycloak with full paths */
+        {OTHER, "domain:example.com", "{" GINA ",\"email_verified\":true}", ""},
+        {OTHER, "group:chat", "{\"groups\":[\"Everyone\",\"chat\"]}", ""},
+        {OTHER, "group:chat", "{\"groups\":[\"/chat\"]}", "group:chat: groups lacks it"},
+        {OTHER, "group:/chat", "{\"groups\":[\"/chat\"]}", ""},
+        /* Authentik */
+        {OTHER, "domain:example.com group:chat", "{" GINA ",\"email_verified\":false}",
+         "domain:example.com: email_verified is false; group:chat: groups is missing"},
+        {OTHER, "domain:example.com group:chat",
+         "{" GINA ",\"email_verified\":false,\"groups\":[\"chat\"]}", ""},
+        {OTHER, "domain:example.org", "{" GINA ",\"email_verified\":true}",
+         "domain:example.org: email has another domain"},
+        {OTHER, "invited", "{}", "oidc_allow is invited"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct provider_person person =
+            describe(cases[i].issuer, cases[i].allow, cases[i].claims, false);
+        assert_string_equal(person.reason.text, cases[i].reason);
+        assert_int_equal(person.is_allowed, cases[i].reason[0] == '\0');
+        assert_false(person.is_incomplete);
+    }
+}
+
+static void a_withheld_claim_proves_nothing(void **state)
+{
+    (void)state;
+    assert_true(describe(OTHER, "group:chat", "{}", true).is_incomplete);
+    assert_true(describe(OTHER, "group:chat", "{\"_claim_names\":{\"groups\":\"src1\"}}", false)
+                    .is_incomplete);
+    assert_false(describe(OTHER, "group:chat", "{\"groups\":[]}", true).is_incomplete);
+}
+
+static void a_name_without_latin_letters_suggests_no_login(void **state)
+{
+    const char *claims = "{\"preferred_username\":\"иван\",\"email\":\"ivan@example.com\"}";
+    struct provider_person person = describe(OTHER, "everybody", claims, false);
+    (void)state;
+    assert_string_equal(person.login, "ivan@example.com");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_refusal_names_its_claim),
+        cmocka_unit_test(a_withheld_claim_proves_nothing),
+        cmocka_unit_test(a_name_without_latin_letters_suggests_no_login),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
