@@ -190,11 +190,12 @@ static void show_refusal(struct form_page *page)
 {
     const struct provider_person *person = &page->task->outsider.person;
     char user[2 * PROVIDER_NAME_MAX], answer[2 * ERRMSG_MAX], claims[2 * ERRMSG_MAX];
-    if (page->status == 403 && page->task->outsider.way == WAY_PROVIDER)
+    if (page->status == 403 && page->task->outsider.way == WAY_PROVIDER) {
         log_warn("sign-in refused", "user=%s claims=%s answer=%s",
                  log_quote(user, sizeof user, slice_from(person->login)),
                  log_quote(claims, sizeof claims, slice_from(person->reason.text)),
                  log_quote(answer, sizeof answer, page->view.error));
+    }
     sign_in_show(page);
 }
 
@@ -350,11 +351,12 @@ static void fail_as_told(struct trip *trip, struct slice error)
 {
     struct errmsg message;
     char code[160], description[ERRMSG_MAX];
-    if (!slice_is(error, "login_required"))
+    if (!slice_is(error, "login_required")) {
         log_warn("the provider refused a sign-in", "error=%s description=%s",
                  log_quote(code, sizeof code, error),
                  log_quote(description, sizeof description,
                            params_get(&trip->page->query, "error_description")));
+    }
     if (trip->flow.is_silent) {
         forget_cookie(trip);
         fail(trip, 200, ""); /* only the form */
