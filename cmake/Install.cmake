@@ -7,8 +7,22 @@ install(TARGETS livetea RUNTIME)
 install(FILES deploy/livetea.service deploy/livetea-backup.service deploy/livetea-backup.timer
     deploy/livetea-caddy.service DESTINATION lib/systemd/system)
 install(FILES deploy/livetea.sysusers DESTINATION lib/sysusers.d RENAME livetea.conf)
-install(FILES deploy/livetea.conf deploy/setup.caddy.in deploy/caddy-restart.conf
+install(FILES deploy/livetea.conf deploy/caddy-restart.conf
     DESTINATION ${CMAKE_INSTALL_DATADIR}/livetea)
+
+# The program has these files built in, so that `livetea setup` needs no package: setup_files.
+file(GLOB built_in CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/deploy
+    deploy/livetea* deploy/setup.caddy.in deploy/caddy-restart.conf)
+set(rows "")
+foreach(name ${built_in})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS deploy/${name})
+    file(READ deploy/${name} bytes HEX)
+    string(REGEX REPLACE "(..)" "'\\\\x\\1'," bytes "${bytes}")
+    string(APPEND rows "{\"${name}\", (const char[]){${bytes}0}},\n")
+endforeach()
+file(CONFIGURE OUTPUT setup_files.c CONTENT
+    "#include \"setup/setup.h\"\nconst struct setup_file setup_files[] = {\n${rows}{NULL, NULL}};\n")
+target_sources(livetea_setup PRIVATE ${CMAKE_BINARY_DIR}/setup_files.c)
 
 # Each Debian release has its own libraries, so each has its own package. `+deb13` follows `+deb12`.
 file(STRINGS /etc/os-release release REGEX "^VERSION_ID=")

@@ -13,10 +13,9 @@
 #include "setup/certificates.h"
 #include "setup/setup.h"
 
-#define TEMPLATE_FILE "/usr/share/livetea/setup.caddy.in"
-#define CADDYFILE     "/etc/caddy/Caddyfile"
-#define SITE_FOLDER   "/etc/caddy/livetea"
-#define SITE_FILE     SITE_FOLDER "/site.caddy"
+#define CADDYFILE   "/etc/caddy/Caddyfile"
+#define SITE_FOLDER "/etc/caddy/livetea"
+#define SITE_FILE   SITE_FOLDER "/site.caddy"
 /* With a pattern, Caddy still starts after the folder is deleted. */
 #define IMPORT_LINE "import " SITE_FOLDER "/*.caddy"
 
@@ -125,16 +124,12 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
         buf_add(out, slice_from(config->caddy.certificate_file[0] == '\0' ? "acme" : "own"));
 }
 
-static bool add_site(struct buf *out, const struct setup *setup)
+static void add_site(struct buf *out, const struct setup *setup)
 {
-    struct errmsg errmsg;
-    LOCAL_BUF(pattern, SETUP_FILE_MAX);
-    bool is_read = file_load(TEMPLATE_FILE, &pattern, &errmsg) == 0;
-    for (struct slice rest = buf_slice(&pattern); rest.len > 0;) {
+    for (struct slice rest = setup_built_in("setup.caddy.in"); rest.len > 0;) {
         buf_add(out, slice_cut(&rest, '%'));
         add_variable(out, setup, slice_cut(&rest, '%'));
     }
-    return is_read || setup_fail(setup, "%s. Install the package again.", errmsg.text);
 }
 
 static bool put_certificates(struct setup *setup)
@@ -247,7 +242,8 @@ static bool write_and_reload(struct setup *setup, const struct before *before, e
     if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
     LOCAL_BUF(site, SETUP_FILE_MAX);
     setup->changes = 0;
-    bool is_written = put_certificates(setup) && (setup->is_dry_run || add_site(&site, setup)) &&
+    if (!setup->is_dry_run) add_site(&site, setup);
+    bool is_written = put_certificates(setup) &&
                       setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
                       (!before->lacks_import || add_import(setup));
     if (!is_written) return false;

@@ -14,11 +14,9 @@ enum { REQUEST_MS = 3000, POLL_MS = 250, OTHERS_MS = 15 * 1000, BODY_MAX = 64 * 
 bool check_system(const struct setup *setup)
 {
     if (geteuid() != 0) return setup_fail(setup, "this needs root: run it with sudo.");
-    if (access("/run/systemd/system", F_OK) != 0)
-        return setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
-                                 "see docs/containers.md.");
-    return access("/usr/share/livetea/setup.caddy.in", R_OK) == 0 ||
-           setup_fail(setup, "install the package first: apt install ./livetea_*.deb caddy");
+    return access("/run/systemd/system", F_OK) == 0 ||
+           setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
+                             "see docs/containers.md.");
 }
 
 /* `ss` names the program as in users:(("nginx",pid=7,fd=6)). */
@@ -156,7 +154,7 @@ bool check_caddy(const struct setup *setup)
                           "http.user_header needs a proxy with a login, and the site of setup "
                           "has no login. Remove the setting, or keep your proxy.");
     if (setup_run("caddy version", NULL) != 0 && !setup->is_dry_run)
-        return setup_fail(setup, "Caddy is missing: apt install caddy");
+        return setup_fail(setup, "Caddy is missing: apt install caddy, or dnf install caddy");
     if (!check_port(setup, ":80", "caddy", by_hand) || !check_port(setup, ":443", "caddy", by_hand))
         return false;
     bool is_own = setup->config.caddy.certificate_file[0] != '\0';

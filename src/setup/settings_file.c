@@ -9,8 +9,6 @@
 #include "config/settings.h"
 #include "setup/setup.h"
 
-#define SAMPLE_FILE "/usr/share/livetea/livetea.conf"
-
 enum { FIRST_LINE_SIZE = 80 };
 
 static void write_first_line(char out[FIRST_LINE_SIZE], struct slice rest)
@@ -23,12 +21,10 @@ bool settings_file_read(struct setup *setup)
 {
     char first_line[FIRST_LINE_SIZE];
     LOCAL_BUF(text, SETUP_FILE_MAX);
-    LOCAL_BUF(sample, SETUP_FILE_MAX);
     LOCAL_BUF(errors, SETUP_FILE_MAX);
     int rv = file_load(CONFIG_DEFAULT_FILE, &text, NULL);
-    (void)file_load(SAMPLE_FILE, &sample, NULL);
-    bool is_new =
-        rv == ERR_NOT_FOUND || (rv == 0 && slice_equal(buf_slice(&text), buf_slice(&sample)));
+    bool is_new = rv == ERR_NOT_FOUND ||
+                  (rv == 0 && slice_equal(buf_slice(&text), setup_built_in("livetea.conf")));
     struct slice rest = buf_slice(&text), first = slice_cut(&rest, '\n');
     write_first_line(first_line, rest);
     setup->is_operators = !is_new && !slice_is(first, first_line);

@@ -89,6 +89,7 @@ static bool set_up(struct setup *setup)
     bool is_join = setup->url[0] == '\0';
     if (!setup->is_dry_run && !check_system(setup)) return false;
     if (!setup->is_dry_run && mkdir(SETUP_FOLDER, 0755) == 0) (void)chmod(SETUP_FOLDER, 0755);
+    if (!setup_install(setup)) return false;
     (void)secret_read(&setup->secret, SECRET_SHARED_FILE, NULL);
     if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup)) return false;
     return services_start(setup, is_join);
@@ -120,6 +121,7 @@ const struct cli_command setup_command = {
         "With a DNS name that points to this machine, it starts a chat with accounts, and prints\n"
         "the first administrator's link. With --join, it adds this machine to a chat.\n"
         "If `restore` or `import` has filled /var/lib/livetea, it starts that chat instead.\n"
+        "Without the Debian package, it first installs this program in /usr/local.\n"
         "It can be run again. It adds one line to /etc/caddy/Caddyfile, and never changes a\n"
         "livetea.conf that you have edited.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",

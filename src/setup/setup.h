@@ -1,4 +1,4 @@
-/* `livetea setup`: turns a machine with the package and Caddy into a server of a chat.
+/* `livetea setup`: turns a machine with systemd and Caddy into a server of a chat.
  *
  *   setup.c           the command line
  *   plan.c            which settings this machine gets
@@ -79,9 +79,17 @@ bool setup_fail_unit(const struct setup *setup, const char *unit, const char *pr
 int setup_run(const char *words, struct buf *output);
 bool setup_systemctl(const struct setup *setup, const char *words);
 
-enum file_readers { READ_BY_ROOT, READ_BY_CADDY, READ_BY_ALL };
+enum file_readers { READ_BY_ROOT, READ_BY_CADDY, READ_BY_ALL, RUN_BY_ALL };
 /* Replaces the file if its content differs, and counts that in `changes`. */
 bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers);
+
+/* The files of deploy/ that cmake/Install.cmake builds in. A NULL name ends the list. */
+extern const struct setup_file {
+    const char *name, *text;
+} setup_files[];
+struct slice setup_built_in(const char *name);
+/* Without the package, installs what it would: this program, its units, its user and a secret. */
+bool setup_install(struct setup *setup);
 
 /* ---- settings_file.c ---- */
 

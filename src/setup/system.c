@@ -1,4 +1,5 @@
 /* The output of `livetea setup`, the files that it writes, and the programs that it runs. */
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
@@ -13,7 +14,7 @@
 #include "base/file.h"
 #include "setup/setup.h"
 
-enum { WORDS_MAX = 16, OUTPUT_MAX = 8192 };
+enum { WORDS_MAX = 16, OUTPUT_MAX = 8192, PROGRAM_MAX = 256 * 1024 * 1024 };
 
 __attribute__((format(printf, 3, 0))) static void print(FILE *file, const char *before,
                                                         const char *format, va_list arguments)
@@ -113,7 +114,7 @@ bool setup_systemctl(const struct setup *setup, const char *words)
 static int give(const char *path, enum file_readers readers)
 {
     static const mode_t modes[] = {
-        [READ_BY_ROOT] = 0600, [READ_BY_CADDY] = 0640, [READ_BY_ALL] = 0644};
+        [READ_BY_ROOT] = 0600, [READ_BY_CADDY] = 0640, [READ_BY_ALL] = 0644, [RUN_BY_ALL] = 0755};
     const struct group *caddy = readers == READ_BY_CADDY ? getgrnam("caddy") : NULL;
     return chown(path, 0, caddy == NULL ? 0 : caddy->gr_gid) == 0 ? chmod(path, modes[readers])
                                                                   : -1;
@@ -123,7 +124,7 @@ static int give(const char *path, enum file_readers readers)
 bool setup_put(struct setup *setup, const char *path, struct slice text, enum file_readers readers)
 {
     char other[PATH_MAX];
-    LOCAL_BUF(old, SETUP_FILE_MAX);
+    LOCAL_BUF(old, text.len + 1);
     bool is_same = file_load(path, &old, NULL) == 0 && slice_equal(buf_slice(&old), text);
     if (is_same) return true;
     setup->changes++;
@@ -133,4 +134,61 @@ bool setup_put(struct setup *setup, const char *path, struct slice text, enum fi
         file_sync_directory(dirname(other), NULL) == 0)
         return true;
     return setup_fail(setup, "%s cannot be written: %s.", path, strerror(errno));
+}
+
+struct slice setup_built_in(const char *name)
+{
+    const struct setup_file *file = setup_files;
+    while (file->name != NULL && strcmp(file->name, name) != 0)
+        file++;
+    assert(file->name != NULL);
+    return slice_from(file->text);
+}
+
+/* ---- a machine without the package ---- */
+
+#define PROGRAM "/usr/local/bin/livetea"
+#define UNITS   "/usr/local/lib/systemd/system"
+#define USERS   "/usr/local/lib/sysusers.d"
+
+static bool put_unit(struct setup *setup, const struct setup_file *unit)
+{
+    char path[PATH_MAX];
+    LOCAL_BUF(text, SETUP_FILE_MAX);
+    for (struct slice rest = slice_from(unit->text); rest.len > 0;) {
+        size_t place = slice_search(rest, slice_of("/usr/bin/livetea"));
+        buf_add(&text, slice_first(rest, place));
+        rest = slice_skip(rest, place);
+        if (slice_take(&rest, "/usr/bin/livetea")) buf_add(&text, slice_of(PROGRAM));
+    }
+    snprintf(path, sizeof path, UNITS "/%s", unit->name);
+    return setup_put(setup, path, buf_slice(&text), READ_BY_ALL);
+}
+
+static bool must_run(const struct setup *setup, const char *words)
+{
+    LOCAL_BUF(output, OUTPUT_MAX);
+    return setup->is_dry_run || setup_run(words, &output) == 0 ||
+           setup_fail(setup, "`%s` has failed. %.*s", words, (int)output.len,
+                      output.len == 0 ? "" : output.at);
+}
+
+bool setup_install(struct setup *setup)
+{
+    struct errmsg errmsg;
+    LOCAL_BUF(program, PROGRAM_MAX);
+    if (access("/usr/lib/systemd/system/livetea.service", F_OK) == 0) return true;
+    bool needs_secret = access(UNITS "/livetea.service", F_OK) != 0 && !setup->is_dry_run;
+    if (file_load("/proc/self/exe", &program, &errmsg) != 0 ||
+        (needs_secret && secret_read_or_make(&setup->secret, SECRET_SHARED_FILE, &errmsg) != 0))
+        return setup_fail(setup, "%s.", errmsg.text);
+    bool is_done =
+        must_run(setup, "install -d /usr/local/bin /var/backups " UNITS " " USERS) &&
+        setup_put(setup, PROGRAM, buf_slice(&program), RUN_BY_ALL) &&
+        setup_put(setup, USERS "/livetea.conf", setup_built_in("livetea.sysusers"), READ_BY_ALL) &&
+        must_run(setup, "systemd-sysusers " USERS "/livetea.conf");
+    for (const struct setup_file *file = setup_files; is_done && file->name != NULL; file++)
+        if (strstr(file->name, ".service") != NULL || strstr(file->name, ".timer") != NULL)
+            is_done = put_unit(setup, file);
+    return is_done && must_run(setup, "systemctl daemon-reload");
 }
