@@ -1,6 +1,7 @@
 #include "client/easy.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 
@@ -17,6 +18,18 @@ static void set_from_environment(CURL *easy, CURLoption option, const char *vari
     if (value != NULL && value[0] != '\0') curl_easy_setopt(easy, option, value);
 }
 
+/* The static program's libcurl knows no file of certificates: each system has its own place. */
+static void find_certificates(CURL *easy)
+{
+    static const char *const files[] = {"/etc/ssl/cert.pem", "/etc/ssl/ca-bundle.pem",
+                                        "/etc/pki/tls/certs/ca-bundle.crt",
+                                        "/etc/ssl/certs/ca-certificates.crt"}; /* the last wins */
+    char *known = NULL;
+    curl_easy_getinfo(easy, CURLINFO_CAINFO, &known);
+    for (size_t i = 0; known == NULL && i < sizeof files / sizeof *files; i++)
+        if (access(files[i], R_OK) == 0) curl_easy_setopt(easy, CURLOPT_CAINFO, files[i]);
+}
+
 CURL *easy_new(const char *url, char error[CURL_ERROR_SIZE])
 {
     CURL *easy = must(curl_easy_init());
@@ -30,6 +43,7 @@ CURL *easy_new(const char *url, char error[CURL_ERROR_SIZE])
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* never wait for a name lookup that hangs */
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error);
+    find_certificates(easy);
     set_from_environment(easy, CURLOPT_CAINFO, "SSL_CERT_FILE");
     set_from_environment(easy, CURLOPT_CAPATH, "SSL_CERT_DIR");
     return easy;

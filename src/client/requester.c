@@ -89,10 +89,12 @@ static void open_easy(struct requester *requester)
     buf_add_char(&url, '\0');
     CURL *easy = requester->easy = easy_new(url.at, requester->error);
     /* This replaces the file with all of the system's certificates, which takes 30 ms to load.
-     * OpenSSL finds the one that it needs in the system's folder. */
-    curl_easy_setopt(easy, CURLOPT_CAINFO, requester->ca_file);
-    if (getenv("SSL_CERT_DIR") == NULL)
-        curl_easy_setopt(easy, CURLOPT_CAPATH, X509_get_default_cert_dir());
+     * OpenSSL finds the one that it needs in the system's folder, if there is one. */
+    const char *folder = getenv("SSL_CERT_DIR");
+    if (folder == NULL) folder = X509_get_default_cert_dir();
+    if (requester->ca_file != NULL || access(folder, R_OK) == 0)
+        curl_easy_setopt(easy, CURLOPT_CAINFO, requester->ca_file);
+    if (folder[0] != '\0') curl_easy_setopt(easy, CURLOPT_CAPATH, folder);
     curl_easy_setopt(easy, CURLOPT_SSL_OPTIONS, (long)CURLSSLOPT_NO_PARTIALCHAIN);
     curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
     curl_easy_setopt(easy, CURLOPT_MAXFILESIZE, (long)CLIENT_BODY_MAX);
