@@ -157,8 +157,11 @@ void node_set_files(struct node *node, const struct files_status *status);
  * report that nodes send each other four times a second (heartbeat.h). */
 void node_set_browsers(struct node *node, uint64_t browsers, uint64_t disk_bytes);
 void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed);
-/* The bytes that this machine's disk lacks for its next backup, for the status of all nodes. */
-void node_set_backup_lacks(struct node *node, uint64_t bytes);
+/* The checks that have failed (health/checks.h), and the bytes that this machine's disk lacks for
+ * its next backup. */
+void node_set_checks(struct node *node, uint32_t failed_checks, uint64_t backup_lacks);
+/* As in struct member_settings. Copies both. */
+void node_set_settings(struct node *node, const char *problem, const char *values);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);
 

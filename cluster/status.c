@@ -41,6 +41,8 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .files_lost = heartbeat->files.lost,
                                    .files_mended = heartbeat->files.mended,
                                    .backup_lacks = heartbeat->backup_lacks,
+                                   .settings = heartbeat->settings,
+                                   .failed_checks = heartbeat->failed_checks,
                                    .pushes_sent = heartbeat->pushes_sent,
                                    .pushes_failed = heartbeat->pushes_failed,
                                    .lacks_files =
@@ -105,6 +107,7 @@ static struct member_status show_neighbour(const struct node *node,
         member.state = MEMBER_AWAY;
         member.is_disk_full = member.is_files_full = member.is_copy = false;
         member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
+        member.failed_checks = 0;
         member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
     }
     return member;

@@ -40,6 +40,11 @@ enum member_state {
 
 enum figure_unit { FIGURE_COUNT, FIGURE_BYTES, FIGURE_DURATION /* ms; seconds in /status */ };
 
+struct member_settings { /* all empty from release 0.3.0 */
+    char problem[200];   /* continues the node's name: "needs a restart for ..."; empty: none */
+    char values[700];    /* "name=hash" for each setting that should be the same on all nodes */
+};
+
 struct member_status {
     char name[NODE_NAME_MAX + 1], address[ADDRESS_MAX + 1], http[URL_MAX + 1], version[16];
     char voted_for[NODE_NAME_MAX + 1]; /* in its term; empty: nobody, or unknown */
@@ -65,6 +70,8 @@ struct member_status {
     bool is_elsewhere;      /* away, and another cluster answers at its address */
     bool is_copy;           /* its directory may be an old copy, so it does not vote yet */
     bool is_silent;         /* away for this node, but other nodes hear it */
+    struct member_settings settings;
+    uint32_t failed_checks; /* bits of enum check (health/checks.h); 0 if it is away */
     uint32_t unheard;       /* bit i: it does not hear members[i], which is running */
     uint32_t hears;         /* bit i: it heard members[i] at its last report; 0 if it is away */
     bool keeps_up;          /* its last report lacked only events that were still on their way */

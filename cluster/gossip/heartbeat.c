@@ -111,6 +111,9 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u32(out, mine->failover.elected_ms);
     wire_put_u32(out, mine->failover.written_ms);
     wire_put_u64(out, mine->failover.age_ms);
+    wire_put_u32(out, mine->failed_checks);
+    wire_put_text(out, slice_from(mine->settings.problem));
+    wire_put_long_text(out, slice_from(mine->settings.values));
 }
 
 /* The fields that release 0.3.0 does not send. */
@@ -128,6 +131,11 @@ static void take_newest_fields(struct wire *wire, struct heartbeat *heartbeat)
     heartbeat->failover.elected_ms = wire_get_u32(wire);
     heartbeat->failover.written_ms = wire_get_u32(wire);
     heartbeat->failover.age_ms = wire_get_u64(wire);
+    heartbeat->failed_checks = wire_get_u32(wire);
+    struct slice problem = wire_get_text(wire), values = wire_get_long_text(wire);
+    if (!wire_is_line(problem) || !wire_is_line(values)) return;
+    text_copy(heartbeat->settings.problem, sizeof heartbeat->settings.problem, problem);
+    text_copy(heartbeat->settings.values, sizeof heartbeat->settings.values, values);
 }
 
 /* The fields that release 0.2.0 does not send. */

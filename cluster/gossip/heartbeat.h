@@ -18,7 +18,8 @@
  *          | end of the log: term u64, index u64 | bytes lacking for the next backup u64
  *          | commit index u64 | voted for u64 | leader contact ms u32 | commit p99 us u32
  *          | failover: term u64, old leader u64, is handover u8, noticed ms u32, elected ms u32,
- *          written ms u32, age ms u64
+ *          written ms u32, age ms u64 | failed checks u32
+ *          | settings: problem text, values long text
  *
  * Release 0.2.0 ends before the last backup, and 0.3.0 after the end of the log. New fields go to
  * the end.
@@ -78,6 +79,8 @@ struct heartbeat { /* a node's status */
     uint32_t contact_ms;      /* since it heard a leader; may be SPAN_UNKNOWN */
     uint32_t commit_p99_us;   /* of the commands sent to it in its last second; 0: none */
     struct failover failover; /* zeros unless it leads */
+    uint32_t failed_checks;   /* bits of enum check (health/checks.h) */
+    struct member_settings settings;
 };
 
 struct neighbour { /* what we know of another node */

@@ -27,9 +27,17 @@ void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed)
     node->own.pushes_failed = failed;
 }
 
-void node_set_backup_lacks(struct node *node, uint64_t bytes)
+void node_set_checks(struct node *node, uint32_t failed_checks, uint64_t backup_lacks)
 {
-    node->own.backup_lacks = bytes;
+    node->own.failed_checks = failed_checks;
+    node->own.backup_lacks = backup_lacks;
+}
+
+void node_set_settings(struct node *node, const char *problem, const char *values)
+{
+    struct member_settings *settings = &node->own.settings;
+    snprintf(settings->problem, sizeof settings->problem, "%s", problem);
+    snprintf(settings->values, sizeof settings->values, "%s", values);
 }
 
 void node_set_commit_p99(struct node *node, uint32_t us)
@@ -58,6 +66,8 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .wall_ms = clock_wall_ms(),
                                   .files = node->files.own,
                                   .backup_lacks = node->own.backup_lacks,
+                                  .failed_checks = node->own.failed_checks,
+                                  .settings = node->own.settings,
                                   .contact_ms = SPAN_UNKNOWN,
                                   .commit_p99_us = node->own.commit_p99_us,
                                   .pushes_sent = node->own.pushes_sent,

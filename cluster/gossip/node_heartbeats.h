@@ -10,9 +10,10 @@ struct own_status {   /* only node_heartbeats.c changes it */
     uint64_t sent_ms; /* when the last status heartbeat was sent */
     uint64_t browsers, disk_bytes, pushes_sent, pushes_failed;
     uint64_t backup_lacks;
-    uint32_t commit_p99_us; /* as in struct heartbeat */
-    uint64_t newest_number; /* the newest event of any node at sent_ms */
-    uint64_t due_number;    /* the same one heartbeat earlier: every node should have it by now */
+    struct member_settings settings;
+    uint32_t commit_p99_us, failed_checks; /* as in struct heartbeat */
+    uint64_t newest_number;                /* the newest event of any node at sent_ms */
+    uint64_t due_number; /* the same one heartbeat earlier: every node should have it by now */
     int64_t last_backup_at_ms; /* may be in the future: read it with node_last_backup */
 };
 

@@ -5,6 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/slice.h"
+#include "cluster/health/checks.h"
+
 static_assert(MEMBERS_MAX <= 32, "a set of members is a uint32_t");
 
 typedef uint32_t members; /* bit i: members[i] of the status */
@@ -79,17 +82,23 @@ static bool goes_on(const struct cluster_status *cluster, members left)
     return has_leader && has_history;
 }
 
-static bool has_all_files(const struct cluster_status *cluster, members left)
+/* Can people reach one of them, and does one have all files? */
+static bool serves(const struct cluster_status *cluster, members left)
 {
-    for (size_t i = 0; i < cluster->members_count; i++)
-        if ((left & bit(i)) != 0 && !cluster->members[i].lacks_files) return true;
-    return false;
+    bool has_files = false, has_https = false;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if ((left & bit(i)) == 0) continue;
+        has_files |= !member->lacks_files;
+        has_https |= !(member->failed_checks & (CHECK_BIT(CHECK_HTTPS) | CHECK_BIT(CHECK_EXPIRED)));
+    }
+    return has_files && has_https;
 }
 
 /* Whichever `count` of the members from `first` on stop. */
 static bool survives(const struct cluster_status *cluster, members left, size_t first, size_t count)
 {
-    if (count == 0) return goes_on(cluster, left) && has_all_files(cluster, left);
+    if (count == 0) return goes_on(cluster, left) && serves(cluster, left);
     for (size_t i = first; i < cluster->members_count; i++) {
         if ((left & bit(i)) != 0 && !survives(cluster, left & ~bit(i), i + 1, count - 1))
             return false;
@@ -103,7 +112,7 @@ static bool has_warning(const struct cluster_status *cluster)
         const struct member_status *member = &cluster->members[i];
         if (member->is_disk_full || member->is_map_low || member->is_disk_slow ||
             member->has_rival || member->is_elsewhere || member->is_files_full ||
-            (member->files_lost > 0 && runs(member)))
+            member->failed_checks != 0 || (member->files_lost > 0 && runs(member)))
             return true;
     }
     return false;
@@ -211,6 +220,22 @@ static void add_lost_files(struct causes *causes, const struct cluster_status *c
             lost == 1 ? "file is" : "files are");
 }
 
+static void add_check(struct causes *causes, const struct cluster_status *cluster, enum check check,
+                      const char *before, const char *after)
+{
+    enum { NAMED_MAX = 3 };
+    char names[NAMED_MAX * (NODE_NAME_MAX + 2)] = "";
+    size_t count = 0;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        size_t len = strlen(names);
+        if ((member->failed_checks & CHECK_BIT(check)) != 0 && count++ < NAMED_MAX)
+            snprintf(names + len, sizeof names - len, "%s%s", len > 0 ? ", " : "", member->name);
+    }
+    if (count > 0)
+        add(causes, "%s %s%s: %s.", before, names, count > NAMED_MAX ? " and others" : "", after);
+}
+
 /* Does not count as a warning, so that scripts that wait for a healthy cluster go on. */
 static void add_backups(struct causes *causes, const struct cluster_status *cluster)
 {
@@ -219,6 +244,37 @@ static void add_backups(struct causes *causes, const struct cluster_status *clus
         if (runs(member) && member->backup_lacks > 0 && !member->is_disk_full)
             add(causes, "%s needs about %" PRIu64 " MiB more disk space for its next backup.",
                 member->name, (member->backup_lacks >> 20) + 1);
+    }
+}
+
+/* Returns the first of the words that `list` lacks, or an empty one. */
+static struct slice missing_word(struct slice words, struct slice list)
+{
+    while (words.len > 0) {
+        struct slice word = slice_cut(&words, ' ');
+        if (word.len > 0 && !slice_has_word(list, word)) return word;
+    }
+    return words;
+}
+
+/* Names the first setting that differs. Does not count as a warning, either. */
+static void add_settings(struct causes *causes, const struct cluster_status *cluster)
+{
+    const struct member_status *first = NULL;
+    struct slice word = {0};
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        struct slice values = slice_from(member->settings.values);
+        if (member->state == MEMBER_AWAY) continue;
+        if (member->settings.problem[0] != '\0')
+            add(causes, "%s %s", member->name, member->settings.problem);
+        if (values.len == 0 || word.len > 0) continue;
+        if (first == NULL) first = member;
+        word = missing_word(slice_from(first->settings.values), values);
+        if (word.len == 0) word = missing_word(values, slice_from(first->settings.values));
+        if (word.len > 0)
+            add(causes, "%.*s differs between %s and %s: use livetea config set.",
+                (int)slice_find(word, '='), word.at, first->name, member->name);
     }
 }
 
@@ -265,5 +321,9 @@ void quorum_causes(char out[QUORUM_CAUSES_MAX], const struct cluster_status *clu
     add_lost_files(&causes, cluster);
     for (size_t i = 0; i < cluster->members_count; i++)
         add_warnings(&causes, &cluster->members[i]);
+#define ADD_CHECK(check, name, before, after) add_check(&causes, cluster, check, before, after);
+    CHECK_TABLE(ADD_CHECK)
+#undef ADD_CHECK
     add_backups(&causes, cluster);
+    add_settings(&causes, cluster);
 }

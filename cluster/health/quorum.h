@@ -5,7 +5,7 @@
  * remaining nodes must have the whole history. Counting the nodes that answer is not enough: a
  * node with a full disk answers, too, and so does one that nobody can reach.
  *
- * may_fail also needs a remaining node with all files.
+ * may_fail also needs a remaining node with all files, and one whose HTTPS works.
  *
  * A node that only the others hear may help now. But this node does not know its condition, so
  * may_fail does not count on it.

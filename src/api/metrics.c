@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "api/routes.h"
+#include "cluster/health/checks.h"
 
 /* ---- the format ---- */
 
@@ -80,6 +81,11 @@ static void add_node(struct writer *out, const struct metrics_input *input)
     gauge(out, "livetea_last_backup_timestamp_seconds",
           (uint64_t)input->report->cluster.last_backup_at_ms / 1000,
           "When the last good backup of the cluster was made, since 1970. 0 if none is known.");
+    const struct member_status *self = cluster_self(&input->report->cluster);
+    add_head(out, "livetea_problem", "gauge", "1 if this check fails on this machine.");
+    for (enum check i = 0; i < CHECKS; i++)
+        add_value(out, self != NULL && (self->failed_checks & CHECK_BIT(i)) != 0, "check=\"%s\"",
+                  check_names[i]);
 }
 
 static bool has_second_cluster(const struct cluster_status *cluster)

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/reserve.h"
+#include "cluster/health/checks.h"
 #include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "node/readiness.h"
@@ -234,6 +235,11 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     json_add_bool(out, "files_full", member->is_files_full);
     json_add_bool(out, "other_history", member->has_other_history);
     json_add_bool(out, "other_cluster", member->is_elsewhere);
+    json_open_array(out, "problems");
+    for (enum check i = 0; i < CHECKS; i++)
+        if (member->failed_checks & CHECK_BIT(i))
+            json_add_text(out, NULL, slice_from(check_names[i]));
+    buf_add_char(out, ']');
     if (member->has_clock)
         json_add_i64(out, "clock_ahead_ms", member->clock_ahead_ms);
     else

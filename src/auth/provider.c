@@ -18,11 +18,6 @@ enum {
     CLIENT_SECRET_MAX = 1024
 };
 
-static struct slice text_of(const struct json *object, const char *key)
-{
-    return json_slice(json_get(object, key));
-}
-
 static bool has_text(const struct json *list, struct slice text)
 {
     for (size_t i = 0; json_type(list) == JSON_T_ARRAY && i < json_count(list); i++)
@@ -79,6 +74,7 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
     struct outgoing_post request = {.url = address,
                                     .headers = headers,
                                     .body = form,
+                                    .may_use_proxy = true,
                                     .timeout_ms =
                                         left_ms < TIMEOUT_MS ? (uint32_t)left_ms : TIMEOUT_MS};
     int rv = 0;
@@ -86,7 +82,7 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
     if (left_ms > 0) outgoing_fetch(&request, &response, &body);
     if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
     if (response.status != 200 || json_type(*out) != JSON_T_OBJECT) {
-        rv = explain(address, &response, text_of(*out, "error"), errmsg);
+        rv = explain(address, &response, json_text(*out, "error"), errmsg);
         json_free(*out);
         *out = NULL;
     }
@@ -113,18 +109,18 @@ static bool is_endpoint(const struct provider *provider, struct slice url)
 static int check_metadata(const struct provider *provider, struct errmsg *errmsg)
 {
     static const char *const needed[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
-    struct slice issuer = slice_first(text_of(provider->metadata, "issuer"), URL_MAX + 1);
+    struct slice issuer = slice_first(json_text(provider->metadata, "issuer"), URL_MAX + 1);
     if (!slice_is(issuer, provider->config->accounts.oidc_issuer)) {
         errmsg_set(errmsg, "it calls itself \"%.*s\", which differs from accounts.oidc_issuer",
                    (int)issuer.len, is_visible(issuer) ? issuer.at : "");
         return ERR_CONFIG;
     }
     for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
-        if (is_endpoint(provider, text_of(provider->metadata, needed[i]))) continue;
+        if (is_endpoint(provider, json_text(provider->metadata, needed[i]))) continue;
         errmsg_set(errmsg, "its %s is missing or does not use https", needed[i]);
         return ERR_CONFIG;
     }
-    if (text_of(provider->metadata, "authorization_endpoint").len > ENDPOINT_MAX) {
+    if (json_text(provider->metadata, "authorization_endpoint").len > ENDPOINT_MAX) {
         errmsg_set(errmsg, "its authorization_endpoint is too long");
         return ERR_CONFIG;
     }
@@ -158,6 +154,17 @@ static int discover(struct provider *provider, const struct provider_flow *flow,
     return rv;
 }
 
+int provider_check(const char *issuer, struct errmsg *errmsg)
+{
+    struct config *config = mem_new(sizeof *config);
+    struct provider provider = {.config = config};
+    text_copy(config->accounts.oidc_issuer, URL_MAX + 1, slice_from(issuer));
+    int rv = discover(&provider, &(struct provider_flow){.until_ms = UINT64_MAX}, errmsg);
+    provider_close(&provider);
+    mem_free(config);
+    return rv;
+}
+
 /* ---- the way there ---- */
 
 static void add_scopes(struct buf *url, struct slice scopes)
@@ -178,7 +185,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
     uint8_t challenge[SHA256_SIZE];
     int rv = discover(provider, flow, errmsg);
     if (rv != 0) return rv;
-    struct slice endpoint = text_of(provider->metadata, "authorization_endpoint");
+    struct slice endpoint = json_text(provider->metadata, "authorization_endpoint");
     buf_add(url, endpoint);
     if (slice_find(endpoint, '?') == endpoint.len) buf_add_char(url, '?');
     add_field(url, "response_type", slice_of("code"));
@@ -239,7 +246,7 @@ static int request_tokens(const struct provider *provider, const struct provider
         add_field(&form, "client_id", id);
         if (secret.len > 0) add_field(&form, "client_secret", secret);
     }
-    return fetch(tokens, flow, text_of(provider->metadata, "token_endpoint"), buf_slice(&headers),
+    return fetch(tokens, flow, json_text(provider->metadata, "token_endpoint"), buf_slice(&headers),
                  buf_slice(&form), errmsg);
 }
 
@@ -265,7 +272,7 @@ static int exchange(const struct provider *provider, const struct provider_flow 
 static int read_claims(struct provider *provider, const struct provider_flow *flow,
                        const struct json *tokens, struct json **claims, struct errmsg *errmsg)
 {
-    struct slice token = text_of(tokens, "id_token");
+    struct slice token = json_text(tokens, "id_token");
     struct id_token_wanted wanted = {.keys = provider->keys,
                                      .issuer = slice_from(provider->config->accounts.oidc_issuer),
                                      .client_id =
@@ -276,7 +283,7 @@ static int read_claims(struct provider *provider, const struct provider_flow *fl
         id_token_read(claims, token, &wanted, errmsg) == 0)
         return 0;
     json_free(provider->keys);
-    int rv = get(&provider->keys, flow, text_of(provider->metadata, "jwks_uri"), errmsg);
+    int rv = get(&provider->keys, flow, json_text(provider->metadata, "jwks_uri"), errmsg);
     provider->keys_ms = clock_ms();
     wanted.keys = provider->keys;
     return rv == 0 ? id_token_read(claims, token, &wanted, errmsg) : rv;
@@ -288,14 +295,14 @@ static int read_userinfo(const struct provider *provider, const struct provider_
                          const struct json *tokens, struct slice subject, struct json **userinfo,
                          struct errmsg *errmsg)
 {
-    struct slice url = text_of(provider->metadata, "userinfo_endpoint");
-    struct slice token = text_of(tokens, "access_token");
+    struct slice url = json_text(provider->metadata, "userinfo_endpoint");
+    struct slice token = json_text(tokens, "access_token");
     if (!is_endpoint(provider, url) || !is_visible(token)) return 0;
     LOCAL_BUF(headers, DOCUMENT_MAX);
     buf_printf(&headers, "Accept: application/json\nAuthorization: Bearer %.*s\n", (int)token.len,
                token.at);
     int rv = fetch(userinfo, flow, url, buf_slice(&headers), slice_of(""), errmsg);
-    if (!slice_equal(text_of(*userinfo, "sub"), subject)) {
+    if (!slice_equal(json_text(*userinfo, "sub"), subject)) {
         json_free(*userinfo);
         *userinfo = NULL;
     }
@@ -306,7 +313,7 @@ static int read_userinfo(const struct provider *provider, const struct provider_
 
 static bool is_true(const struct json *claims, const char *key)
 {
-    struct slice text = text_of(claims, key);
+    struct slice text = json_text(claims, key);
     return json_flag(claims, key) || slice_is(text, "true") || slice_is(text, "1");
 }
 
@@ -315,7 +322,7 @@ static bool is_true(const struct json *claims, const char *key)
 static const char *check_domain(const struct config *config, const struct json *claims,
                                 struct slice domain)
 {
-    struct slice email = text_of(claims, "email");
+    struct slice email = json_text(claims, "email");
     if (email.len == 0) return "email is missing";
     slice_cut(&email, '@');
     if (email.len == 0 || email.len != domain.len ||
@@ -327,7 +334,7 @@ static const char *check_domain(const struct config *config, const struct json *
                    : "email_verified is missing, and xms_edov is not true";
     /* A personal Google account can have an address at work, and keeps it after the job. */
     bool is_google = strcmp(config->accounts.oidc_issuer, "https://accounts.google.com") == 0;
-    return is_google && text_of(claims, "hd").len == 0 ? "hd is missing" : NULL;
+    return is_google && json_text(claims, "hd").len == 0 ? "hd is missing" : NULL;
 }
 
 static const char *check_group(const struct json *claims, struct slice group)
@@ -386,7 +393,7 @@ static void suggest_login(char out[PROVIDER_NAME_MAX + 1], struct slice text)
 
 static void identify(char out[2 * SHA256_SIZE + 1], const char *issuer, const struct json *claims)
 {
-    struct slice parts[] = {slice_from(issuer), SLICE("\n"), text_of(claims, "sub")};
+    struct slice parts[] = {slice_from(issuer), SLICE("\n"), json_text(claims, "sub")};
     uint8_t digest[SHA256_SIZE];
     crypto_sha256(digest, parts, 3);
     for (size_t i = 0; i < sizeof digest; i++)
@@ -402,12 +409,12 @@ void provider_describe(struct provider_person *person, const struct config *conf
     judge(person, config, claims, userinfo, lacks_userinfo);
     identify(person->identity, former[0] != '\0' ? former : issuer, claims);
     identify(person->alias, issuer, claims);
-    suggest(person->name, text_of(claims, "name"));
-    suggest(person->name, text_of(userinfo, "name"));
-    suggest_login(person->login, text_of(claims, "preferred_username"));
-    suggest_login(person->login, text_of(userinfo, "preferred_username"));
-    suggest_login(person->login, text_of(claims, "email"));
-    suggest_login(person->login, text_of(userinfo, "email"));
+    suggest(person->name, json_text(claims, "name"));
+    suggest(person->name, json_text(userinfo, "name"));
+    suggest_login(person->login, json_text(claims, "preferred_username"));
+    suggest_login(person->login, json_text(userinfo, "preferred_username"));
+    suggest_login(person->login, json_text(claims, "email"));
+    suggest_login(person->login, json_text(userinfo, "email"));
     suggest_login(person->login, slice_from(person->name));
 }
 
@@ -429,7 +436,7 @@ int provider_finish(struct provider *provider, const struct provider_flow *flow,
     if (rv == 0) rv = exchange(provider, flow, &tokens, errmsg);
     if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
     if (rv == 0)
-        rv = read_userinfo(provider, flow, tokens, text_of(claims, "sub"), &userinfo, errmsg);
+        rv = read_userinfo(provider, flow, tokens, json_text(claims, "sub"), &userinfo, errmsg);
     bool lacks_userinfo =
         userinfo == NULL && json_get(provider->metadata, "userinfo_endpoint") != NULL;
     if (rv == 0) provider_describe(person, provider->config, claims, userinfo, lacks_userinfo);

@@ -32,6 +32,9 @@ void provider_close(struct provider *provider);
 void provider_describe(struct provider_person *person, const struct config *config,
                        const struct json *claims, const struct json *userinfo, bool lacks_userinfo);
 
+/* Fetches and checks the discovery document. Returns 0, or an ERR_ code with the reason. */
+int provider_check(const char *issuer, struct errmsg *errmsg);
+
 /* Both return 0, or an ERR_ code with a reason that continues "The provider failed: ". */
 
 /* Appends the URL at which the person signs in. It fits into HTTP_LINE_MAX. */

@@ -30,16 +30,15 @@ static void add_percent(struct buf *out, const struct json *member)
 static void add_role(struct buf *out, struct table_item item)
 {
     const struct json *member = item.row;
-    struct slice state = json_slice(json_get(member, "state"));
-    if (json_to_bool(json_get(member, "other_history"), false)) {
+    struct slice state = json_text(member, "state");
+    if (json_flag(member, "other_history")) {
         buf_add(out, slice_of("other history"));
     } else if (slice_is(state, "away")) {
         table_add_away(out, member);
     } else if (slice_is(state, "catching_up")) {
         buf_add(out, slice_of("catching up"));
         add_percent(out, member);
-    } else if (slice_is(json_slice(json_get(member, "role")), "standby") &&
-               slice_is(state, "follower")) {
+    } else if (slice_is(json_text(member, "role"), "standby") && slice_is(state, "follower")) {
         buf_add(out, slice_of("stand-by"));
     } else {
         buf_add(out, state);
@@ -48,14 +47,14 @@ static void add_role(struct buf *out, struct table_item item)
 
 static void add_term(struct buf *out, struct table_item member)
 {
-    if (!slice_is(json_slice(json_get(member.row, "state")), "away"))
+    if (!slice_is(json_text(member.row, "state"), "away"))
         table_add_value(out, json_get(json_get(member.document, "cluster"), "term"));
 }
 
 static void add_rtt(struct buf *out, struct table_item member)
 {
     const struct json *rtt = json_get(member.row, "rtt_ms");
-    if (!json_is_null(rtt) && !slice_is(json_slice(json_get(member.row, "state")), "away"))
+    if (!json_is_null(rtt) && !slice_is(json_text(member.row, "state"), "away"))
         buf_printf(out, "%.1f ms", json_to_double(rtt, 0));
 }
 
@@ -78,7 +77,7 @@ static const struct table_column columns[] = {
 static void add_upgrade(struct buf *out, const struct json *status)
 {
     const struct json *cluster = json_get(status, "cluster");
-    struct slice health = json_slice(json_get(cluster, "health"));
+    struct slice health = json_text(cluster, "health");
     int64_t format, possible, events;
     if (slice_is(health, "no_majority") || slice_is(health, "electing")) return;
     if (json_to_i64(json_get(json_get(status, "chat"), "events"), &events) && events == 0) return;
@@ -133,7 +132,7 @@ static void add_pushes(struct buf *out, const struct json *members, const struct
         unsigned long long failed = cli_number(member, "pushes_failed");
         if (sent == 0 && failed == 0) continue;
         buf_add(out, slice_of("\nPush notifications from "));
-        text_add_plain(out, json_slice(json_get(member, "name")));
+        text_add_plain(out, json_text(member, "name"));
         buf_printf(out, ": %llu sent, %llu failed.%s\n", sent, failed,
                    failed > 0 ? " That node's status and log have the cause." : "");
     }
@@ -141,11 +140,11 @@ static void add_pushes(struct buf *out, const struct json *members, const struct
         const struct json *service = json_at(services, i);
         if (!json_is_string(json_get(service, "problem"))) continue;
         buf_add(out, slice_of("\nLast problem with "));
-        text_add_plain(out, json_slice(json_get(service, "name")));
+        text_add_plain(out, json_text(service, "name"));
         buf_add(out, slice_of(", at "));
-        text_add_plain(out, json_slice(json_get(service, "problem_at")));
+        text_add_plain(out, json_text(service, "problem_at"));
         buf_add(out, slice_of(": "));
-        text_add_plain(out, json_slice(json_get(service, "problem")));
+        text_add_plain(out, json_text(service, "problem"));
         buf_add_char(out, '\n');
     }
 }
@@ -154,12 +153,12 @@ static void print_status(struct buf *out, const struct json *status)
 {
     const struct json *cluster = json_get(status, "cluster");
     const struct json *members = json_get(status, "members");
-    text_add_plain(out, json_slice(json_get(cluster, "sentence")));
+    text_add_plain(out, json_text(cluster, "sentence"));
     buf_add(out, slice_of("\n\n"));
     table_print(out, columns, status, "members");
     add_upgrade(out, status);
     if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
-    if (json_to_bool(json_get(json_get(status, "node"), "old_secret"), false))
+    if (json_flag(json_get(status, "node"), "old_secret"))
         buf_add(out,
                 slice_of("\nThis node also accepts the second line of its secret's file, with "
                          "all rights. If that\nsecret has leaked, delete the line and restart.\n"));
@@ -170,7 +169,7 @@ static void print_status(struct buf *out, const struct json *status)
 
 static int exit_code(const struct json *status)
 {
-    struct slice health = json_slice(json_get(json_get(status, "cluster"), "health"));
+    struct slice health = json_text(json_get(status, "cluster"), "health");
     if (slice_is(health, "ok")) return CLI_DONE;
     return slice_is(health, "no_majority") ? CLI_NO_MAJORITY : CLI_REJECTED;
 }

@@ -107,6 +107,9 @@ static struct transfer *transfer_new(const struct outgoing_post *post)
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     if (post->ca_file != NULL) curl_easy_setopt(easy, CURLOPT_CAINFO, post->ca_file);
+    if (post->certificate != NULL) curl_easy_setopt(easy, CURLOPT_CERTINFO, 1L);
+    if (post->may_use_proxy && slice_starts(slice_from(post->url), slice_of("https:")))
+        curl_easy_setopt(easy, CURLOPT_PROXY, NULL); /* libcurl reads the environment */
     if (post->is_public_only) {
         curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_public);
         curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
@@ -175,6 +178,22 @@ void outgoing_download(struct outgoing *outgoing, const struct outgoing_post *re
     transfer_end(outgoing, transfer);
 }
 
+static void read_certificate(struct outgoing_certificate *certificate, CURL *easy)
+{
+    enum { HAS_EXPIRED = 10 }; /* OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED */
+    long verdict = 0;
+    struct curl_certinfo *chain = NULL;
+    curl_easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &verdict);
+    curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain);
+    certificate->is_expired = verdict == HAS_EXPIRED;
+    if (chain == NULL || chain->num_of_certs == 0) return;
+    for (const struct curl_slist *line = chain->certinfo[0]; line != NULL; line = line->next) {
+        struct slice value = slice_from(line->data), name = slice_cut(&value, ':');
+        if (slice_is(name, "Start date")) certificate->starts_s = curl_getdate(value.at, NULL);
+        if (slice_is(name, "Expire date")) certificate->ends_s = curl_getdate(value.at, NULL);
+    }
+}
+
 void outgoing_fetch(const struct outgoing_post *request, struct outgoing_response *response,
                     struct buf *body)
 {
@@ -184,6 +203,7 @@ void outgoing_fetch(const struct outgoing_post *request, struct outgoing_respons
         (struct outgoing_response){.status = result == CURLE_OK ? easy_status(transfer->easy) : 0,
                                    .is_late = result == CURLE_OPERATION_TIMEDOUT};
     if (response->status == 0) explain(&response->error, transfer, result);
+    if (request->certificate != NULL) read_certificate(request->certificate, transfer->easy);
     transfer_free(transfer);
 }
 

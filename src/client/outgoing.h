@@ -18,6 +18,11 @@ struct outgoing_response {
     struct slice reason;    /* untrusted; see reason_header. Valid during on_response */
 };
 
+struct outgoing_certificate { /* a server's */
+    int64_t starts_s, ends_s; /* since 1970; only if it was accepted */
+    bool is_expired;          /* it was rejected for that reason */
+};
+
 struct outgoing_post {
     const char *url;
     struct slice headers; /* lines such as "Name: value", each with a newline */
@@ -26,6 +31,8 @@ struct outgoing_post {
     const char *address; /* host to connect to in place of the URL's; NULL = that one */
     bool is_public_only; /* never connect to an address for which ip_is_public is false */
     const char *ca_file; /* certificates to trust besides the system's; may be NULL */
+    bool may_use_proxy;  /* an https URL goes through HTTPS_PROXY, unless NO_PROXY has its host */
+    struct outgoing_certificate *certificate; /* outgoing_fetch fills it; may be NULL */
     /* If set, a failure's `reason` is this header, or else the beginning of its body. */
     const char *reason_header;
     void (*on_response)(void *owner, const struct outgoing_response *response);

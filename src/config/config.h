@@ -34,7 +34,7 @@ enum {
     CONFIG_HEADER_MAX = 64,
     CONFIG_CLUSTER_NAME_MAX = 40,
     CONFIG_FILE_BYTES_MAX = 64 * 1024,
-    CONFIG_SETTINGS_MAX = 64,
+    CONFIG_SETTINGS_MAX = 72,
     HTTP_THREADS_MAX = 16,
 };
 
@@ -133,6 +133,10 @@ struct config {
         char acme_url[URL_MAX + 1];
         char certificate_file[CONFIG_FILE_PATH_MAX + 1], key_file[CONFIG_FILE_PATH_MAX + 1];
     } caddy;
+    struct { /* for `livetea nightly-backup` */
+        char dir[CONFIG_PATH_MAX + 1];
+        char command[CONFIG_LIST_MAX + 1]; /* empty: none */
+    } backup;
     struct {
         int level;                           /* enum log_level */
         int format;                          /* enum log_format */

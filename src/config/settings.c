@@ -265,6 +265,11 @@ static const char *token_problem(struct slice text)
 }
 
 /* The URL goes into a Caddyfile, where other characters have a meaning. */
+static const char *absolute_problem(struct slice path)
+{
+    return path.at[0] == '/' ? NULL : "must begin with /";
+}
+
 static const char *acme_problem(struct slice url)
 {
     bool is_plain = slice_starts(url, slice_of("https://"));
@@ -477,6 +482,12 @@ const struct setting settings[] = {
      .place = offsetof(struct config, caddy.machine_names), .is_shared = true,
      .help = "With behind_proxy: each node also has its own DNS name, such as "
              "tea-1.chat.example.com. Open pages move there when their machine fails."},
+    {"backup", "dir", "DIR", TEXT_AT(backup.dir), .check = absolute_problem,
+     .fallback = "/var/backups/livetea",
+     .help = "The folder for this machine's nightly backups. Its parent must exist."},
+    {"backup", "command", "TEXT", TEXT_AT(backup.command), .is_prose = true, .derived = "none",
+     .help = "A shell command that copies them away. Root runs it in that folder, after each "
+             "nightly backup."},
     {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "Read again at SIGHUP."},

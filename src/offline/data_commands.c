@@ -158,6 +158,6 @@ void data_tell_start(const struct cli *cli, const char *data_dir, const char *no
 {
     fprintf(cli->out, "It is a new cluster of one node, %s. Start that node:\n", node);
     tell_command(cli->out, data_dir, node);
-    fprintf(cli->out, "Then add others, each with an empty directory and cluster.join:\n"
-                      "    livetea members add NAME=HOST:PORT --promote\n");
+    fprintf(cli->out, "Then add others, each with an empty directory and a token from:\n"
+                      "    livetea members invite\n");
 }

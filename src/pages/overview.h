@@ -79,6 +79,7 @@ struct overview {
     uint64_t goal;      /* with OVERVIEW_GAP: number of the last event that is missing */
     uint64_t counted;   /* while the projections are first built, their last event; else 0 */
     bool is_disk_full;  /* stores nothing new until there is room again */
+    bool has_causes;    /* `summary` names a problem, which may leave `health` ok */
     enum health health;
     char summary[HEALTH_SUMMARY_MAX];         /* "All 3 nodes are up. Any one may fail." */
     char leader[NODE_NAME_MAX + 1];           /* or empty */

@@ -84,6 +84,10 @@ const char *certificates_problem(struct slice certificate, struct slice key, con
         problem = "the key does not belong to the file's first certificate";
     else if (X509_check_host(leaf, name, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) != 1)
         problem = "the certificate's subjectAltName does not have this name";
+    else if (X509_cmp_current_time(X509_get0_notAfter(leaf)) <= 0)
+        problem = "the certificate has expired";
+    else if (X509_cmp_current_time(X509_get0_notBefore(leaf)) >= 0)
+        problem = "the certificate is not valid yet";
     EVP_PKEY_free(pair);
     X509_free(leaf);
     BIO_free(private);

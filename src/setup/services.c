@@ -8,11 +8,12 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/diagnosis.h"
-#include "setup/setup.h"
+#include "cluster/health/checks.h"
+#include "setup/watch.h"
 
 #define CADDY_UNIT_FOLDER "/etc/systemd/system/caddy.service.d"
 
-enum { POLL_MS = 100, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 30 * 1000 };
+enum { POLL_MS = 100, WATCH_MS = 10 * 1000, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 10 * 1000 };
 
 /* ---- the node ---- */
 
@@ -40,12 +41,12 @@ static bool load(struct setup *setup)
 /* A cluster with PEERS_MAX voters gives no further vote. */
 static bool is_ready(const struct json *status, bool needs_vote)
 {
-    struct slice role = json_slice(json_get(json_get(status, "node"), "role"));
+    struct slice role = json_text(json_get(status, "node"), "role");
     const struct json *cluster = json_get(status, "cluster");
     uint64_t voters = cli_number(cluster, "voters");
     bool is_member = slice_is(role, "leader") || slice_is(role, "follower") ||
                      (slice_is(role, "standby") && (!needs_vote || voters >= PEERS_MAX));
-    bool has_quorum = !slice_is(json_slice(json_get(cluster, "health")), "no_majority");
+    bool has_quorum = !slice_is(json_text(cluster, "health"), "no_majority");
     return is_member && has_quorum && json_is_string(json_get(cluster, "leader"));
 }
 
@@ -58,10 +59,10 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
         LOCAL_RESPONSE(response);
         const struct json *status =
             diagnosis_fetch_status(&setup->admin.client, &response, summary);
-        struct slice sentence = json_slice(json_get(json_get(status, "cluster"), "sentence"));
+        struct slice sentence = json_text(json_get(status, "cluster"), "sentence");
         has_responded = status != NULL;
         if (has_responded) errmsg_set(summary, "%.*s", (int)sentence.len, sentence.at);
-        if (slice_is(json_slice(json_get(json_get(status, "node"), "role")), "catching_up"))
+        if (slice_is(json_text(json_get(status, "node"), "role"), "catching_up"))
             until_ms = clock_ms() + setup->timeout_ms;
         if (is_ready(status, is_join)) return true;
         if (!has_responded && setup_run("systemctl is-failed livetea", NULL) == 0) break;
@@ -97,7 +98,7 @@ static bool revoke_links(struct setup *setup)
         const struct json *item = json_at(items, i);
         char path[64];
         int64_t id;
-        if (!slice_is(json_slice(json_get(item, "role")), "admin")) continue;
+        if (!slice_is(json_text(item, "role"), "admin")) continue;
         if (!json_to_i64(json_get(item, "id"), &id)) continue;
         snprintf(path, sizeof path, "/api/invitations/%" PRId64, id);
         setup_step(setup, "revoke an earlier administrator's link");
@@ -111,9 +112,7 @@ static bool has_unclaimed(const struct json *people)
 {
     for (size_t i = 0; i < json_count(people); i++) {
         const struct json *person = json_at(people, i);
-        if (json_to_bool(json_get(person, "unclaimed"), false) &&
-            json_to_bool(json_get(person, "active"), false))
-            return true;
+        if (json_flag(person, "unclaimed") && json_flag(person, "active")) return true;
     }
     return false;
 }
@@ -130,7 +129,7 @@ static bool enable_accounts(struct setup *setup, struct buf *link)
     if (!revoke_links(setup)) return false;
     setup_step(setup, "switch accounts on");
     if (!ask(setup, "POST", "/api/accounts/enable", &response)) return false;
-    text_add_plain(link, json_slice(json_get(response.json, "url")));
+    text_add_plain(link, json_text(response.json, "url"));
     return true;
 }
 
@@ -178,6 +177,24 @@ static bool start_caddy(struct setup *setup)
     return false;
 }
 
+/* HTTPS works now, but the node may still report that it failed before the certificate came. */
+static void await_watch(struct setup *setup)
+{
+    for (uint64_t until_ms = clock_ms() + WATCH_MS; clock_ms() < until_ms; admin_rest(POLL_MS)) {
+        LOCAL_RESPONSE(response);
+        const struct json *status = diagnosis_fetch_status(&setup->admin.client, &response, NULL);
+        const struct json *members = json_get(status, "members");
+        for (size_t i = 0; i < json_count(members); i++) {
+            const struct json *member = json_at(members, i);
+            struct slice first = json_slice(json_at(json_get(member, "problems"), 0));
+            if (slice_is(json_text(member, "name"), setup->config.node.name) &&
+                !slice_is(first, check_names[CHECK_HTTPS]) &&
+                !slice_is(first, check_names[CHECK_EXPIRED]))
+                return;
+        }
+    }
+}
+
 bool services_start(struct setup *setup, bool is_join)
 {
     LOCAL_BUF(link, 2 * (size_t)URL_MAX); /* for the first administrator */
@@ -199,8 +216,10 @@ bool services_start(struct setup *setup, bool is_join)
     if (!setup_systemctl(setup, "enable --now livetea-backup.timer") ||
         !setup_systemctl(setup, "start --no-block livetea-backup"))
         return false;
-    setup_note(setup, "Backups go to /var/backups/livetea. With them, the disk needs room for the\n"
-                      "uploaded files twice, for the history eight times, and for files.min_free.");
+    setup_note(setup,
+               "Backups go to %s. With them, the disk needs room for the\n"
+               "uploaded files twice, for the history eight times, and for files.min_free.",
+               setup->config.backup.dir);
     if (!has_caddy) {
         setup_note(setup,
                    "%s\nThis chat was not set up with Caddy, so the node listens only on %s. Set "
@@ -210,7 +229,9 @@ bool services_start(struct setup *setup, bool is_join)
     }
     if (!setup_step(setup, "wait for a certificate, and open the chat at its public address"))
         return true;
-    if (!await_certificate(setup) || !await_node(setup, is_join, &summary)) return false;
+    if (!await_certificate(setup)) return false;
+    await_watch(setup);
+    if (!await_node(setup, is_join, &summary)) return false;
     bool is_open = check_public_address(setup);
     if (is_open) setup_note(setup, "%s is up. %s", setup->config.http.public_url, summary.text);
     if (setup->has_unclaimed) {
@@ -223,17 +244,25 @@ bool services_start(struct setup *setup, bool is_join)
     return is_open;
 }
 
+static bool follow_site(struct setup *setup)
+{
+    setup->own_problem.text[0] = '\0';
+    if (!put_members(setup) || (setup_has_caddy(setup) && !caddy_apply(setup, CADDY_FOLLOW)))
+        return false;
+    return setup->own_problem.text[0] == '\0' ||
+           setup_fail(setup, "%s. Caddy keeps the old certificate.", setup->own_problem.text);
+}
+
 /* While the node is down, the site keeps the members that it has. */
 _Noreturn void services_follow(struct setup *setup)
 {
-    for (bool is_well = true;; admin_rest(is_well ? FOLLOW_MS : FOLLOW_AFTER_ERROR_MS)) {
-        setup->own_problem.text[0] = '\0';
-        is_well = load(setup);
-        if (!is_well || setup->secret.count == 0 || !caddy_read_members(setup)) continue;
-        is_well =
-            put_members(setup) && (!setup_has_caddy(setup) || caddy_apply(setup, CADDY_FOLLOW));
-        if (setup->own_problem.text[0] != '\0')
-            is_well =
-                setup_fail(setup, "%s. Caddy keeps the old certificate.", setup->own_problem.text);
+    struct watch watch = {0};
+    uint64_t retry_ms = 0; /* 0: the site is current */
+    for (bool is_loaded = true;; admin_rest(is_loaded ? FOLLOW_MS : FOLLOW_AFTER_ERROR_MS)) {
+        is_loaded = load(setup);
+        if (!is_loaded || setup->secret.count == 0 || !caddy_read_members(setup)) continue;
+        if (clock_ms() >= retry_ms)
+            retry_ms = follow_site(setup) ? 0 : clock_ms() + FOLLOW_AFTER_ERROR_MS;
+        watch_https(&watch, setup, retry_ms == 0);
     }
 }

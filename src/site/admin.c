@@ -39,7 +39,7 @@ struct admin_page {
     struct admin_row *rows;
     struct form_choice *keeps;
     size_t tabs_count, periods_count, rows_count, keeps_count, rules_count, purges;
-    struct slice words, uses, bot, sender, older, backup, team, rule, rule_help;
+    struct slice words, uses, bot, sender, older, backup, health, team, rule, rule_help;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
     bool is_backup_old;
@@ -264,6 +264,18 @@ static void fill_backup(struct form_page *page, struct admin_page *view)
     view->backup = form_page_keep(page);
 }
 
+/* Shows what `livetea status` says, unless all is well. */
+static void fill_health(struct form_page *page, struct admin_page *view)
+{
+    const struct overview *overview = page->ctx->thread->overview;
+    if (overview->health == HEALTH_OK && !overview->has_causes) return;
+    for (size_t i = 0; i < overview->nodes_count; i++)
+        if (overview->nodes[i].state == MEMBER_AWAY)
+            buf_printf(&page->text, "%s does not answer. ", overview->nodes[i].name);
+    buf_add(&page->text, slice_from(overview->summary));
+    view->health = form_page_keep(page);
+}
+
 static void respond(void *owner, const struct audit *audit)
 {
     struct form_page *page = owner;
@@ -286,6 +298,7 @@ static void respond(void *owner, const struct audit *audit)
     if (tab == TAB_SIGN_INS) fill_rule(page, &view);
     if (view.on_log) fill_log(page, &view, audit);
     fill_backup(page, &view);
+    fill_health(page, &view);
     form_page_render(page, &render);
     admin_render(&render, &view, NULL);
     form_page_respond(page, "Administration");

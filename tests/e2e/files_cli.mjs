@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Cluster, run, top } from '../lib/cluster.mjs';
+import { Cluster, run } from '../lib/cluster.mjs';
 import { onlyInAll } from '../lib/scope.mjs';
 import { addPerson, enable, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -283,8 +283,7 @@ describe('files on the command line', () => {
   test('nightly backups copy only new files, and keep removed ones while a backup needs them', limit, async () => {
     const dir = place('nightly');
     fs.mkdirSync(dir);
-    const unit = fs.readFileSync(path.join(top, 'deploy/livetea-backup.service'), 'utf8');
-    const options = /\.bak" (.*)'/.exec(unit)[1].replaceAll('/var/backups/livetea', dir).split(' ');
+    const options = ['--quiet', '--files', `${dir}/files`, '--prune', '--keep-for', dir];
     const night = async day => {
       let asked = 0;
       await through(node, request => void (asked += request.url.includes('/files/')), url => done(cli(['backup', `${dir}/${day}.bak`, '--force', '-n', url, ...options])));

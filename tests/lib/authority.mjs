@@ -17,7 +17,7 @@ const hosts = ['pebble.test', 'acme-v02.api.letsencrypt.org', 'acme-staging-v02.
 /* Makes a self-signed certificate. Returns the paths of it and its key. */
 export function selfSigned(name, names) {
   const [certificate, key] = ['pem', 'key'].map(end => path.join(lab, `${name}.${end}`));
-  call('openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2', '-subj', `/CN=${name}`,
+  call('openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '90', '-subj', `/CN=${name}`,
     '-addext', `subjectAltName=${names.map(host => `DNS:${host}`).join(',')}`, '-out', certificate, '-keyout', key);
   return { certificate, key };
 }

@@ -1,12 +1,15 @@
 #include "node/domain/disk_space.h"
 
+#include "base/clock.h"
+#include "cluster/health/checks.h"
 #include "node/loop.h"
 
 static void on_pool(uv_work_t *work)
 {
     struct disk_space *look = work->data;
     look->free_bytes = data_dir_free_bytes(look->dir);
-    look->backup_lacks = next_backup_lack(&look->next_backup, look->dir);
+    look->backup_lacks = next_backup_lack(&look->next_backup, look->dir, look->backup_dir);
+    look->failed_checks = checks_of_services(look->dir->path, clock_ms() - look->started_ms);
     if (look->wants_raft) look->raft_bytes = data_dir_used_bytes(look->dir, "raft");
 }
 

@@ -1,20 +1,25 @@
-/* Measures the free space on the data directory's disk, and whether the next backup fits. It runs
- * on libuv's pool, so that a disk that hangs does not block the domain thread.
+/* Measures the free space on the data directory's disk, and whether the next backup fits. Also
+ * reads the checks of root's services. It runs on libuv's pool, so that a disk that hangs does not
+ * block the domain thread.
  */
 #pragma once
 #include <stdbool.h>
 
 #include <uv.h>
 
+#include "config/config.h"
 #include "node/domain/next_backup.h"
 #include "store/data_dir.h"
 
 struct disk_space {
     const struct data_dir *dir;
+    char backup_dir[CONFIG_PATH_MAX + 1];
+    uint64_t started_ms;                          /* clock_ms of the node's start */
     void (*on_measured)(struct disk_space *look); /* called in the loop after each measurement */
     uint64_t free_bytes;
-    uint64_t raft_bytes;   /* size of raft's log when it was last measured */
-    uint64_t backup_lacks; /* bytes, as in next_backup_lack */
+    uint64_t raft_bytes;    /* size of raft's log when it was last measured */
+    uint64_t backup_lacks;  /* bytes, as in next_backup_lack */
+    uint32_t failed_checks; /* as in checks_of_services */
     /* The caller may set these at any time. They go into the next measurement. */
     uint64_t history_bytes, files_bytes;
     /* private */

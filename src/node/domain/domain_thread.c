@@ -17,6 +17,7 @@
 #include "chat/bot_rooms.h"
 #include "chat/markup/people.h"
 #include "cluster/gossip/node_heartbeats.h"
+#include "cluster/health/checks.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
 #include "node/domain/access_log.h"
@@ -27,6 +28,7 @@
 #include "node/domain/markers_keeper.h"
 #include "node/domain/owners_pruning.h"
 #include "node/domain/projector.h"
+#include "node/domain/provider_watch.h"
 #include "node/domain/report_make.h"
 #include "node/fatal.h"
 #include "node/health.h"
@@ -87,6 +89,7 @@ struct domain_thread {
     struct message_cache *cache;
     struct stats stats;
     struct disk_space disk;
+    struct provider_watch provider;
 
     bool in_entry;
     struct accounts *accounts; /* the tables that the other threads have; one reference each */
@@ -545,7 +548,9 @@ static void on_disk_measured(struct disk_space *look)
     domain->stats.raft_bytes = look->raft_bytes;
     domain->stats.free_bytes = look->free_bytes;
     if (domain->node == NULL) return;
-    node_set_backup_lacks(domain->node, look->backup_lacks);
+    uint32_t failed_checks = look->failed_checks;
+    if (domain->provider.is_failing) failed_checks |= CHECK_BIT(CHECK_PROVIDER);
+    node_set_checks(domain->node, failed_checks, look->backup_lacks);
     node_disk(domain->node, look->free_bytes);
 }
 
@@ -557,6 +562,7 @@ static void on_second(uv_timer_t *timer)
 
     domain->disk.history_bytes = stats->history_bytes;
     disk_space_measure(&domain->disk, &domain->loop, stats->seconds % 10 == 0);
+    provider_watch_tick(&domain->provider, &domain->loop, domain->config);
     owners_pruning_look(&domain->owners, &domain->loop, domain->dir, domain->chat.accounts);
     node_set_browsers(domain->node, stats_browsers(stats),
                       stats->history_bytes + stats->raft_bytes);
@@ -887,7 +893,9 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     domain->main = options->main;
     domain->version = options->version;
     domain->is_open = options->is_open;
-    domain->disk = (struct disk_space){.dir = options->dir, .on_measured = on_disk_measured};
+    domain->disk = (struct disk_space){
+        .dir = options->dir, .started_ms = clock_ms(), .on_measured = on_disk_measured};
+    memcpy(domain->disk.backup_dir, domain->config->backup.dir, sizeof domain->disk.backup_dir);
     domain->responses_last = &domain->responses;
     chat_init(&domain->chat, &limits);
     uv_loop_init(&domain->loop);

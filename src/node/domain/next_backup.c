@@ -7,8 +7,6 @@
 #include "base/file.h"
 #include "base/reserve.h"
 
-#define NIGHTLY_DIR "/var/backups/livetea" /* as in deploy/livetea-backup.service */
-
 enum { TEXT_SIZE = 32, PATH_SIZE = 512 };
 
 static uint64_t load(const char *path)
@@ -19,7 +17,8 @@ static uint64_t load(const char *path)
     return is_read ? bytes : 0;
 }
 
-uint64_t next_backup_lack(struct next_backup *next, const struct data_dir *dir)
+uint64_t next_backup_lack(struct next_backup *next, const struct data_dir *dir,
+                          const char *backup_dir)
 {
     char path[PATH_SIZE], text[TEXT_SIZE];
     data_dir_path(dir, "backup-files", path, sizeof path);
@@ -35,6 +34,6 @@ uint64_t next_backup_lack(struct next_backup *next, const struct data_dir *dir)
     snprintf(text, sizeof text, "%" PRIu64, copied);
     if (copied != before) (void)file_replace(path, slice_from(text));
 
-    return reserve_lack(access(NIGHTLY_DIR, F_OK) == 0 ? NIGHTLY_DIR : dir->path,
+    return reserve_lack(access(backup_dir, F_OK) == 0 ? backup_dir : dir->path,
                         next->history_bytes + (files > copied ? files - copied : 0));
 }

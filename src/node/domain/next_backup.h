@@ -19,4 +19,5 @@ struct next_backup { /* begins as zeros */
 };
 
 /* Returns the bytes that are lacking, or 0. Blocks. */
-uint64_t next_backup_lack(struct next_backup *next, const struct data_dir *dir);
+uint64_t next_backup_lack(struct next_backup *next, const struct data_dir *dir,
+                          const char *backup_dir);

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "chat/changes.h"
 #include "chat/file_names.h"
+#include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "pages/markup.h"
 
@@ -174,6 +175,9 @@ struct shared *overview_make(const struct overview_input *input)
     }
     overview->health = health_of(cluster);
     health_summary(overview->summary, cluster, !input->hides_addresses);
+    char causes[QUORUM_CAUSES_MAX];
+    quorum_causes(causes, cluster);
+    overview->has_causes = causes[0] != '\0';
     if (input->stuck_webhooks > 0) add_stuck_webhooks(overview, input->stuck_webhooks);
     memcpy(overview->leader, cluster->leader, sizeof overview->leader);
     memcpy(overview->unreached_leader, cluster->unreached_leader,

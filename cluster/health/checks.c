@@ -1,0 +1,62 @@
+#include "cluster/health/checks.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "store/data_dir.h"
+
+enum {
+    TEXT_SIZE = 16,
+    HTTPS_OLD_MS = 60 * 1000,
+    START_MS = 20 * 1000, /* the service checks nothing while the node is down, and starts later */
+    BACKUP_OLD_MS = 28 * 3600 * 1000 /* the timer adds up to an hour, and so does winter time */
+};
+
+#define CHECK_NAME(constant, name, before, after) name,
+const char *const check_names[CHECKS] = {CHECK_TABLE(CHECK_NAME)};
+
+bool checks_load(const char *data_dir, const char *file, uint32_t *failed, uint64_t *age_ms)
+{
+    char path[PATH_MAX];
+    struct stat info;
+    uint64_t number;
+    LOCAL_BUF(text, TEXT_SIZE);
+    snprintf(path, sizeof path, "%s/%s", data_dir, file);
+    if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode) || file_load(path, &text, NULL) != 0 ||
+        !slice_to_u64(buf_slice(&text), &number))
+        return false;
+    *failed = (uint32_t)number;
+    /* A time in the future must not hide that the service has stopped. */
+    *age_ms = (uint64_t)llabs(clock_wall_ms() / 1000 - info.st_mtime) * 1000;
+    return true;
+}
+
+bool checks_save(const char *data_dir, const char *file, uint32_t failed)
+{
+    char path[PATH_MAX], text[TEXT_SIZE];
+    uint32_t before;
+    uint64_t age_ms;
+    if (!data_dir_is_used(data_dir, NULL)) return true; /* a new node needs it empty */
+    snprintf(path, sizeof path, "%s/%s", data_dir, file);
+    snprintf(text, sizeof text, "%" PRIu32, failed);
+    if (checks_load(data_dir, file, &before, &age_ms) && before == failed)
+        return utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) == 0;
+    return file_replace(path, slice_from(text)) == 0;
+}
+
+uint32_t checks_of_services(const char *data_dir, uint64_t uptime_ms)
+{
+    uint32_t https = 0, backup = 0;
+    uint64_t age_ms;
+    if (checks_load(data_dir, CHECK_HTTPS_FILE, &https, &age_ms) && age_ms > HTTPS_OLD_MS)
+        https = uptime_ms < START_MS ? 0 : CHECK_BIT(CHECK_SITE);
+    if (checks_load(data_dir, CHECK_BACKUP_FILE, &backup, &age_ms) && age_ms > BACKUP_OLD_MS)
+        backup |= CHECK_BIT(CHECK_BACKUP_OLD);
+    return https | backup;
+}

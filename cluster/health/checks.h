@@ -1,0 +1,52 @@
+/* Checks of what surrounds a node: its HTTPS, its nightly backup and its provider.
+ *
+ * Each node sends the set of its failed checks in its status heartbeats. Any of them makes the
+ * cluster's health "degraded". Root's services make the checks that a node cannot make, and leave
+ * their results in files of its data directory, each with a set in decimal:
+ *
+ *     check-https    from `livetea setup --follow`, every few seconds
+ *     check-backup   from `livetea nightly-backup`
+ *
+ * Without such a file, the machine does not have that service. An old file means that the service
+ * has stopped.
+ */
+#pragma once
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Constant, name in /status and /metrics, and the sentence before and after the nodes' names.
+ * A row's place is its bit in heartbeats and files, so add new rows at the end. */
+#define CHECK_TABLE(X)                                                                    \
+    X(CHECK_HTTPS, "https", "HTTPS does not work on", "see journalctl -u caddy there")    \
+    X(CHECK_EXPIRED, "certificate_expired", "The certificate has expired on",             \
+      "replace your own, or see journalctl -u caddy there")                               \
+    X(CHECK_PROVIDER, "provider", "The provider for single sign-on cannot be used from",  \
+      "see the node's log")                                                               \
+    X(CHECK_ENDING, "certificate_ends", "The certificate ends soon on",                   \
+      "replace your own, or see journalctl -u caddy there")                               \
+    X(CHECK_SITE, "site", "Caddy's site is not kept current on",                          \
+      "see systemctl status livetea-caddy there")                                         \
+    X(CHECK_BACKUP, "backup_failed", "The last backup has failed on",                     \
+      "see journalctl -u livetea-backup there")                                           \
+    X(CHECK_COPY, "copy_failed", "backup.command has failed on",                          \
+      "see journalctl -u livetea-backup there")                                           \
+    X(CHECK_BACKUP_OLD, "backup_old", "No nightly backup has finished for over a day on", \
+      "see systemctl status livetea-backup.timer there")
+
+#define CHECK_ENUM(constant, name, before, after) constant,
+enum check { CHECK_TABLE(CHECK_ENUM) CHECKS };
+#undef CHECK_ENUM
+
+extern const char *const check_names[CHECKS];
+
+#define CHECK_BIT(check)  (UINT32_C(1) << (check))
+#define CHECK_HTTPS_FILE  "check-https"
+#define CHECK_BACKUP_FILE "check-backup"
+
+/* Replaces the file, or only renews its time. Does nothing in a directory without a chat's data.
+ * Returns false, with errno, if it cannot. */
+bool checks_save(const char *data_dir, const char *file, uint32_t failed);
+/* Returns false if there is no such file. */
+bool checks_load(const char *data_dir, const char *file, uint32_t *failed, uint64_t *age_ms);
+/* Returns the failed checks of both services. Blocks. */
+uint32_t checks_of_services(const char *data_dir, uint64_t uptime_ms);
