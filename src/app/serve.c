@@ -25,6 +25,8 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <uv.h>
@@ -497,6 +499,21 @@ static int start(struct server *server)
     return start_threads(server, &server->errmsg);
 }
 
+/* Lets `systemctl start` succeed: see sd_notify(3). It does not wait for a quorum. */
+static void notify_systemd(void)
+{
+    struct sockaddr_un to = {.sun_family = AF_UNIX};
+    struct slice path = slice_from(getenv("NOTIFY_SOCKET"));
+    if (path.len == 0 || path.len > sizeof to.sun_path) return;
+    memcpy(to.sun_path, path.at, path.len);
+    if (path.at[0] == '@') to.sun_path[0] = '\0'; /* an abstract name */
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    socklen_t len = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + path.len);
+    if (sendto(fd, "READY=1", strlen("READY=1"), 0, (const struct sockaddr *)&to, len) < 0)
+        log_warn("systemd not notified", "reason=\"%s\"", strerror(errno));
+    if (fd >= 0) close(fd);
+}
+
 int serve(const struct config *config)
 {
     struct server *server = mem_new(sizeof *server);
@@ -519,6 +536,7 @@ int serve(const struct config *config)
         _exit(exit_code_of(rv));
     }
 
+    notify_systemd();
     uv_run(&server->loop, UV_RUN_DEFAULT);
 
     stop_all(server);
