@@ -3,7 +3,7 @@
 
 find_package(PkgConfig REQUIRED)
 
-set(LIVETEA_SETUP "Run scripts/setup: it installs what is missing on Debian 12 and 13.")
+set(LIVETEA_SETUP "Run scripts/setup: it installs what is missing, if this system offers it.")
 
 function(livetea_need target module)
     pkg_check_modules(${target} IMPORTED_TARGET ${module})
@@ -89,11 +89,12 @@ endif()
 # with the four packages, or with just these parts of them.
 set(LIVETEA_CLIENTS ${CMAKE_SOURCE_DIR}/node_modules CACHE PATH
     "Folder with phoenix.min.js, phoenix_live_view.min.js, emoji.json and icons/, or with their npm packages")
-find_file(emoji_json emoji.json PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES emoji-datasource NO_DEFAULT_PATH NO_CACHE)
+set(only_there NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH NO_CACHE)
+find_file(emoji_json emoji.json PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES emoji-datasource ${only_there})
 if(NOT emoji_json)
     message(FATAL_ERROR "emoji.json of emoji-datasource is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
 endif()
-find_path(lucide_icons search.svg PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES lucide-static/icons icons NO_DEFAULT_PATH NO_CACHE)
+find_path(lucide_icons search.svg PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES lucide-static/icons icons ${only_there})
 if(NOT lucide_icons)
     message(FATAL_ERROR "The folder icons of lucide-static is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
 endif()
@@ -101,7 +102,7 @@ file(READ package-lock.json lock)
 string(JSON LIVETEA_CLIENT_VERSION GET "${lock}" packages node_modules/phoenix_live_view version)
 foreach(client phoenix phoenix_live_view)
     find_file(${client}_js ${client}.min.js PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES ${client}/priv/static
-        NO_DEFAULT_PATH NO_CACHE)
+        ${only_there})
     if(NOT ${client}_js)
         message(FATAL_ERROR "${client}.min.js is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
     endif()

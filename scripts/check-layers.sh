@@ -41,7 +41,7 @@ lmdb.h          src/store/event_store_internal.h src/store/fault.*
 msgpack.h       src/chat/packing.h
 msgpack/*       src/chat/packing.h
 jansson.h       src/base/json.*
-openssl/*       src/base/crypto.* src/client/requester.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c src/actions/codes.c
+openssl/*       src/base/crypto.* src/client/requester.c src/tools/embed.c cluster/net/cipher.c src/setup/certificates.c src/push/crypto.c src/actions/codes.c src/app/static.c
 utf8proc.h      src/base/text.c src/base/fold.c
 curl/*          src/client/easy.h
 zip.h           src/import/export.c
@@ -58,7 +58,7 @@ uv.h            src/base/* src/web/* cluster/* src/config/* src/offline/* src/no
 uthash.h        src/base/hash_table.h tests/*
 utlist.h        *
 store/*_internal.h src/store/*
-store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/domain/bot_scan.c src/projections/replay.c src/node/push/* src/node/worker/submit.c src/api/backup_api.c src/offline/* src/import/*
+store/read_all.h src/store/* cluster/* src/node/domain/message_cache.c src/node/domain/bot_scan.c src/projections/replay.c src/node/push/* src/node/worker/submit.c src/api/backup_api.c src/api/settings_api.c src/app/serve.c src/offline/* src/import/*
 '
 
 wrong=0
