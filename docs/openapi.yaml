@@ -2153,7 +2153,7 @@ components:
       properties:
         id: *count
         created_at: *time
-        expires_at: {type: string, format: date-time, description: A token has none}
+        expires_at: {type: string, format: date-time, description: 'A token has none. For a lapsed session, it is in the past'}
         token: {type: string, description: Of a new session or token}
         url: {type: string, description: Of a new invitation or reset link}
         role: *role

@@ -34,16 +34,18 @@ static void plan_set_status(struct task *task)
     }
 }
 
+/* It comes before linking, which deletes the second factor. */
 static void plan_check_password(struct task *task)
 {
     task_check_password(task, own_account(task));
+    task_check_code(task, own_account(task));
 }
 
 /* The new password ends all sessions, so the caller gets a new one. */
 static void plan_change_password(struct task *task)
 {
     memcpy(task->login, task->actor.login, sizeof task->login);
-    plan_check_password(task);
+    task_check_password(task, own_account(task));
     if (!task_add_password(task, "new_password")) return;
     const struct credential *token = account_first(own_account(task), CREDENTIAL_TOKEN);
     if (token != NULL && params_flag(&task->params, "end_token"))
@@ -107,7 +109,8 @@ const struct action action_change_password = {
     .has_password = true,
     .plan = plan_change_password};
 const struct action action_check_password = {.access = ACTION_PERSON,
-                                             .fields = FIELDS({.name = "password"}),
+                                             .fields =
+                                                 FIELDS({.name = "password"}, {.name = "code"}),
                                              .has_password = true,
                                              .plan = plan_check_password};
 const struct action action_end_session = {

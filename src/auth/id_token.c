@@ -4,15 +4,11 @@
 
 enum { SKEW_S = 120, KEY_MAX = 64 * 1024, KEYS_MAX = 32, SUBJECT_MAX = 255 };
 
-static struct slice text_of(const struct json *object, const char *key)
-{
-    return json_slice(json_get(object, key));
-}
-
 /* A key may leave these members out. */
 static bool fits(const struct json *key, const char *member, const char *value)
 {
-    return json_get(key, member) == NULL || value == NULL || slice_is(text_of(key, member), value);
+    return json_get(key, member) == NULL || value == NULL ||
+           slice_is(json_text(key, member), value);
 }
 
 /* cjose aborts on a misplaced '=' in base64url. So it gets only these members, without padding. */
@@ -21,7 +17,7 @@ static void add_public_key(struct buf *text, const struct json *key)
     static const char *const members[] = {"kty", "crv", "x", "y", "n", "e"};
     buf_add_char(text, '{');
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
-        struct slice value = text_of(key, members[i]);
+        struct slice value = json_text(key, members[i]);
         json_add_text(text, members[i], slice_first(value, slice_find(value, '=')));
     }
     buf_add_char(text, '}');
@@ -49,7 +45,7 @@ static const char *check_signature(cjose_jws_t *jws, const struct json *keys)
         return "it is not signed with RS256 or ES256";
     for (size_t i = 0; i < json_count(keys) && i < KEYS_MAX; i++) {
         const struct json *key = json_at(keys, i);
-        if (slice_is(text_of(key, "kty"), is_rsa ? "RSA" : "EC") && fits(key, "kid", id) &&
+        if (slice_is(json_text(key, "kty"), is_rsa ? "RSA" : "EC") && fits(key, "kid", id) &&
             fits(key, "use", "sig") && fits(key, "alg", algorithm) && is_signed_with(jws, key))
             return NULL;
     }
@@ -63,17 +59,17 @@ static bool is_for(const struct json *claims, struct slice client_id)
     bool is_listed = slice_equal(json_slice(audience), client_id);
     for (size_t i = 0; json_type(audience) == JSON_T_ARRAY && i < json_count(audience); i++)
         is_listed |= slice_equal(json_slice(json_at(audience, i)), client_id);
-    if (has_party) return is_listed && slice_equal(text_of(claims, "azp"), client_id);
+    if (has_party) return is_listed && slice_equal(json_text(claims, "azp"), client_id);
     return is_listed && json_count(audience) <= 1;
 }
 
 static const char *check_claims(const struct json *claims, const struct id_token_wanted *wanted)
 {
     double now_s = (double)wanted->now_s;
-    struct slice subject = text_of(claims, "sub");
-    if (!slice_equal(text_of(claims, "iss"), wanted->issuer)) return "it is from another issuer";
+    struct slice subject = json_text(claims, "sub");
+    if (!slice_equal(json_text(claims, "iss"), wanted->issuer)) return "it is from another issuer";
     if (!is_for(claims, wanted->client_id)) return "it is for another client";
-    if (!slice_equal(text_of(claims, "nonce"), wanted->nonce)) return "it is for another sign-in";
+    if (!slice_equal(json_text(claims, "nonce"), wanted->nonce)) return "it is for another sign-in";
     if (json_to_double(json_get(claims, "exp"), 0) + SKEW_S < now_s)
         return "it has expired, or a clock is wrong";
     if (json_to_double(json_get(claims, "nbf"), 0) - SKEW_S > now_s)
@@ -99,6 +95,5 @@ int id_token_read(struct json **claims, struct slice token, const struct id_toke
     if (wrong == NULL) return 0;
     json_free(*claims);
     *claims = NULL;
-    errmsg_set(errmsg, "its ID token is invalid: %s", wrong);
-    return ERR_DENIED;
+    return errmsg_fail(errmsg, ERR_DENIED, "its ID token is invalid: %s", wrong);
 }

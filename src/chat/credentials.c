@@ -44,6 +44,13 @@ struct credential_ref credential_ref_of(const struct account *account,
     return ref;
 }
 
+int64_t credential_until_ms(const struct credential *credential)
+{
+    bool lapses = credential->way != WAY_PASSWORD &&
+                  credential->ends_ms - credential->made_ms > SESSION_EXTERNAL_MS;
+    return credential->ends_ms - (lapses ? SESSION_MS - SESSION_EXTERNAL_MS : 0);
+}
+
 static bool is_live(const struct directory *directory, const struct account *account,
                     const struct credential *credential)
 {
@@ -63,10 +70,7 @@ enum standing directory_standing(const struct directory *directory, const struct
     const struct accounts *accounts = directory->accounts;
     if (!is_live(directory, account, credential)) return STANDING_ENDED;
     if (credential->kind > CREDENTIAL_SESSION) return STANDING_VALID;
-    if (credential->way != WAY_PASSWORD &&
-        credential->ends_ms - credential->made_ms > SESSION_EXTERNAL_MS &&
-        credential->ends_ms - SESSION_MS + SESSION_EXTERNAL_MS <= directory->now_ms)
-        return STANDING_LAPSED;
+    if (credential_until_ms(credential) <= directory->now_ms) return STANDING_LAPSED;
     return accounts_shortfall(accounts, account, accounts_rule(accounts)) == CHAT_ACCEPTED
                ? STANDING_VALID
                : STANDING_SHORT;

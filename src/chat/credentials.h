@@ -46,6 +46,8 @@ void credential_token_add(struct buf *out, const struct credential_ref *ref,
 bool credential_token_read(struct credential_ref *ref, struct slice token);
 struct credential_ref credential_ref_of(const struct account *account,
                                         const struct credential *credential);
+/* When it stops working unless it is renewed: it lapses or ends then. */
+int64_t credential_until_ms(const struct credential *credential);
 
 enum standing {
     STANDING_ENDED,

@@ -73,10 +73,15 @@ static void fill_seed(struct form_page *page, struct security_page *view)
     view->seed = form_page_keep(page);
     code_add_key(&page->text, seed);
     view->key = form_page_keep(page);
-    buf_printf(&page->text, "otpauth://totp/%.*s?secret=%.*s&issuer=", (int)view->login.len,
-               view->login.at, (int)view->key.len, view->key.at);
-    text_escape_url(&page->text,
-                    accounts_team(page->ctx->accounts, page->ctx->thread->config->ui.title));
+    struct slice team = accounts_team(page->ctx->accounts, page->ctx->thread->config->ui.title);
+    buf_add(&page->text, slice_of("otpauth://totp/"));
+    if (!slice_contains(team, ":")) { /* some apps read the issuer only here, up to a colon */
+        text_escape_url(&page->text, team);
+        buf_add_char(&page->text, ':');
+    }
+    buf_printf(&page->text, "%.*s?secret=%.*s&issuer=", (int)view->login.len, view->login.at,
+               (int)view->key.len, view->key.at);
+    text_escape_url(&page->text, team);
     view->uri = form_page_keep(page);
     fill_qr_code(page, view);
 }
@@ -99,7 +104,7 @@ static void show(struct form_page *page)
                                  .is_short = shortfall != CHAT_ACCEPTED,
                                  .links = shortfall == CHAT_NEEDS_PROVIDER};
     view.has_form = !view.links || view.f.provider.len > 0;
-    view.asks_code = !view.links;
+    view.asks_code = !view.links || account->has_factor;
     view.is_on = !view.links && account->has_factor;
     view.enrols = !view.links && !account->has_factor;
     view.form = view.links ? "link" : view.is_on ? "end-factor" : "factor";

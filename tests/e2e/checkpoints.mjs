@@ -9,7 +9,7 @@ import { crc32c } from '../lib/crc32c.mjs';
 import { request } from '../lib/http.mjs';
 import { fill } from '../lib/long_history.mjs';
 import { Page } from '../lib/phoenix.mjs';
-import { addPerson, must, operate, startTeam } from '../lib/team.mjs';
+import { addPerson, askOnce, must, operate, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
@@ -118,6 +118,24 @@ test('a mentioned person leaves the checkpoint with the text: by removal, edit, 
     await erase();
     await until(`the ${login} mention is gone`, () => !isSaved(), 40_000);
   }
+});
+
+test('/api/audit waits while the projections are late, until the node stops', limit, async t => {
+  const cluster = await startTeam({ nodes: 1 }), [node] = cluster.nodes;
+  t.after(() => cluster.down());
+  const boss = await addPerson(cluster, 'boss', { role: 'admin' });
+  await node.stop();
+  node.env = { TEA_TEST_PROJECT_UP_TO: '1' };
+  await node.start().ready();
+  await must(node, 'POST /api/invitations', boss);
+  let answer;
+  const asked = askOnce(node, 'GET /api/audit', boss, undefined, { ms: deadline(60_000) }).then(one => { answer = one; });
+  // Each of these gives up its own wait for the projections.
+  for (let i = 0; i < 2; i++) await askOnce(node, 'GET /api/me/unread', boss);
+  assert.equal(answer?.text, undefined);
+  assert.equal(await node.stop(), 0);
+  await asked;
+  assert.equal(answer.status, 503);
 });
 
 test('the first build shows its progress, leaves the chat open, and survives a kill', limit, async t => {

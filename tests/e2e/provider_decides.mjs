@@ -36,6 +36,14 @@ class Person extends Visitor {
 
   async token() { return /id="secret"[^>]* value="([^"]+)"/.exec((await this.submit('/-/settings', { do: 'token' })).text)[1]; }
 
+  /* Sets up a second factor. Resolves to a function that gives its code some seconds from now. */
+  async enrol() {
+    const seed = /name="seed" value="(\w+)"/.exec((await this.send(`${this.url}/-/security`)).text)[1];
+    const code = ahead => execFileSync('oathtool', ['--totp', '--now', `@${Math.floor(Date.now() / 1000) + ahead}`, seed], { encoding: 'utf8' }).trim();
+    assert.equal((await this.submit('/-/security', { do: 'factor', seed, password, code: code(0) })).status, 303);
+    return code;
+  }
+
   async subscribe(service) {
     this.device = service.subscribe((await this.script('POST', 'me/push')).key);
     await this.script('PUT', 'me/push', { ...this.device.subscription, origin: ORIGIN });
@@ -160,15 +168,24 @@ describe('a rule that has covered somebody', { skip }, () => {
 
     await team.accounts('add', 'careful', '--password-stdin');
     await withPassword(other, 'careful');
-    const seed = /name="seed" value="(\w+)"/.exec((await other.send(`${team.url}/-/security`)).text)[1];
-    const code = ahead => execFileSync('oathtool', ['--totp', '--now', `@${Math.floor(Date.now() / 1000) + ahead}`, seed], { encoding: 'utf8' }).trim();
-    assert.equal((await other.submit('/-/security', { do: 'factor', seed, password, code: code(0) })).status, 303);
+    const code = await other.enrol();
     const link = linkIn(await team.accounts('reset', 'careful')), owner = person();
     assert.match(errorOf(await owner.begin(link)), /needs the code/);
     assert.match(errorOf(await owner.begin(link, { code: code(3000) })), /code is wrong/);
     const csrf = /name="_csrf_token" value="([^"]+)"/.exec((await owner.send(team.url + link)).text)[1];
     await owner.isRefused('c', /enter the code/, owner.form(team.url + link.replace('reset', 'join'), { _csrf_token: csrf, do: 'let-in' }));
     assert.equal((await owner.enters('c', owner.begin(link, { code: code(30) }))).login, 'careful');
+  });
+
+  test('linking deletes a second factor, so it needs its code', async () => {
+    const one = person(), link = more => one.submit('/-/settings', { do: 'link', password, ...more });
+    claims({ groups: ['chat'] });
+    await team.accounts('add', 'siri', '--password-stdin');
+    await withPassword(one, 'siri');
+    const code = await one.enrol();
+    assert.match(errorOf(await link()), /needs the code/);
+    assert.match((await one.send(`${team.url}/-/settings`)).text, /id="link-code"/);
+    assert.equal((await one.enters('s', link({ code: code(30) }))).login, 'siri');
   });
 
   test('a changed issuer keeps everybody, also people who joined before the former one was set', async () => {
@@ -283,10 +300,11 @@ describe('a weekend with oidc-provider', { skip: needsClock }, () => {
     assert.equal(new URL(headers.location).searchParams.get('redirect_uri'), `http://${host}/-/oidc`);
   });
 
-  test('a lapsed session is listed', async () => {
+  test('a lapsed session is listed, and each one expires when it stops working', async () => {
     const phone = new Person(team);
     await phone.enters('leaves');
-    assert.equal((await phone.api('sessions')).sessions.length, 2);
+    const { sessions } = await phone.api('sessions');
+    assert.deepEqual(sessions.map(one => Date.parse(one.expires_at) - Date.parse(one.created_at)), [86_400_000, 86_400_000]);
   });
 
   test('a form renews nothing, and a lapsed session can sign out, which ends its pushes', async () => {

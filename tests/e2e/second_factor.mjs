@@ -89,7 +89,7 @@ test('a person scans the QR code in the settings, and then signs in with a code'
   const picture = path.join(cluster.dir, 'qr.png');
   await page.locator('#qr').screenshot({ path: picture });
   const uri = new URL(execFileSync('zbarimg', ['--quiet', '--raw', '--nodbus', picture], { encoding: 'utf8' }).trim());
-  assert.match(uri.href, /^otpauth:\/\/totp\/kari\?secret=[A-Z2-7]{32}&issuer=Live%20Tea$/);
+  assert.match(uri.href, /^otpauth:\/\/totp\/Live%20Tea:kari\?secret=[A-Z2-7]{32}&issuer=Live%20Tea$/);
   await tab.accessible();
   const app = new App(uri.searchParams.get('secret'));
   await submit('Turn on', { password, code: app.wrong });

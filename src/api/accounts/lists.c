@@ -181,6 +181,8 @@ struct slice list_login(const struct accounts *accounts, const struct sender_id 
 
 /* ---- the audit log ---- */
 
+enum { RETRY_MS = 200 };
+
 struct sender_id list_maker(const struct request_context *ctx, const struct account *bot)
 {
     const struct credential *token = account_first(bot, CREDENTIAL_TOKEN);
@@ -219,21 +221,34 @@ struct reading {
     void *owner;
 };
 
-/* A log that lacks its newest entries would mislead. */
+static void await_projections(void *owner);
+
+/* A log that lacks its newest entries would mislead. The page says so, and a script waits. */
 static void on_projected(void *owner, int status)
 {
     struct reading *reading = owner;
+    const struct request_context *ctx = reading->ctx;
+    if (status == ERR_BUSY && ctx->route == ROUTE_AUDIT && ctx->conn != NULL &&
+        !ctx->thread->is_draining && !ctx->thread->is_stopping) {
+        background_later(ctx->thread->background, RETRY_MS, await_projections, reading);
+        return;
+    }
     context_update(reading->ctx);
     bool is_read = status == 0 && list_read_audit(reading->ctx, &reading->audit);
     reading->on_read(reading->owner, is_read ? &reading->audit : NULL);
     mem_free(reading);
 }
 
-static void on_barrier(void *owner, int status)
+static void await_projections(void *owner)
 {
     struct reading *reading = owner;
-    (void)status; /* without a majority, the log is shown as far as this node has it */
     web_thread_await_projections(reading->ctx->thread, on_projected, reading);
+}
+
+static void on_barrier(void *owner, int status)
+{
+    (void)status; /* without a majority, the log is shown as far as this node has it */
+    await_projections(owner);
 }
 
 void list_audit(struct request_context *ctx, enum audit_list list, uint64_t before,

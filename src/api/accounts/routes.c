@@ -46,7 +46,8 @@ static void add_credential(struct buf *out, const struct credential *credential)
 {
     json_add_u64(out, "id", credential->number);
     json_add_time(out, "created_at", credential->made_ms);
-    if (credential->kind != CREDENTIAL_TOKEN) json_add_time(out, "expires_at", credential->ends_ms);
+    if (credential->kind != CREDENTIAL_TOKEN)
+        json_add_time(out, "expires_at", credential_until_ms(credential));
     if (credential->kind != CREDENTIAL_INVITATION) return;
     json_add_text(out, "role", slice_from(role_names[credential->role]));
     json_add_u64(out, "uses_left", credential->uses_left);
