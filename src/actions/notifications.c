@@ -1,7 +1,6 @@
 /* A person's choices about notifications, and the push subscription of their session. */
-#include <stdio.h>
-
 #include "actions/actions.h"
+#include "base/text.h"
 #include "base/zones.h"
 #include "config/config.h"
 #include "push/crypto.h"
@@ -35,7 +34,7 @@ static bool take_zone(struct task *task, char name[ZONE_NAME_MAX])
         !(slice_is(typed, "UTC") || zones_find(task->tables.zones, typed, &zone)))
         return task_fail(task, 422, "invalid_time_zone", "time_zone",
                          "This server knows no such time zone. Use a name like Europe/Oslo.");
-    snprintf(name, ZONE_NAME_MAX, "%.*s", (int)typed.len, typed.at);
+    text_copy(name, ZONE_NAME_MAX, typed);
     return true;
 }
 

@@ -77,7 +77,7 @@ struct slice task_field(const struct task *task, const char *name)
 bool task_take_login(struct task *task, struct slice typed)
 {
     typed = slice_trim(typed);
-    if (slice_starts(typed, slice_of("@"))) typed = slice_skip(typed, 1);
+    (void)slice_take(&typed, "@");
     memset(task->login, 0, sizeof task->login);
     for (size_t i = 0; i < typed.len && i < LOGIN_MAX; i++) {
         char c = typed.at[i];

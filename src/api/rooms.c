@@ -9,6 +9,7 @@
 #include "api/messages.h"
 #include "api/send.h"
 #include "base/json.h"
+#include "pages/directory.h"
 #include "base/mem.h"
 
 enum { CARDS_PAGE = 1000, MEMBERS_PAGE = 1000 };
@@ -80,7 +81,7 @@ static void add_card(struct buf *out, const struct request_context *ctx,
     buf_add_char(out, '}');
 }
 
-/* A place in the order of list_rooms, written as "NUMBER-ID". It outlasts its room. */
+/* A place in the order of the list, written as "NUMBER-ID". It outlasts its room. */
 struct cursor {
     uint64_t number;
     struct room_id id;
@@ -101,7 +102,7 @@ static bool is_after(const struct room_card *card, const struct cursor *cursor)
 static size_t add_cards(struct buf *out, const struct request_context *ctx,
                         const struct cursor *after)
 {
-    struct cards cards = list_rooms(ctx, slice_of(""));
+    struct cards cards = directory_list_rooms(ctx->accounts, ctx->catalog, &ctx->caller.principal);
     size_t place = 0;
     while (place < cards.count && !is_after(cards.items[place], after))
         place++;

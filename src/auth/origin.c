@@ -31,8 +31,7 @@ static bool split(struct slice url, struct place *place)
 {
     size_t colon = slice_find(url, ':');
     struct slice rest = slice_skip(url, colon);
-    if (!slice_starts(rest, slice_of("://"))) return false;
-    rest = slice_skip(rest, 3);
+    if (!slice_take(&rest, "://")) return false;
     place->scheme = slice_first(url, colon);
     return split_authority(slice_cut(&rest, '/'), place);
 }
@@ -202,7 +201,7 @@ static bool may_be_browser(const struct http_request *request)
         !http_header_is_there(request, "Sec-Fetch-Site"))
         return false;
     return http_header_is_there(request, "Accept-Language") ||
-           (agent.len > 0 && memmem(agent.at, agent.len, "Gecko", 5) != NULL);
+           slice_contains(agent, "Gecko");
 }
 
 bool origins_accept(const struct origins *origins, const struct http_request *request)

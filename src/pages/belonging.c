@@ -48,14 +48,12 @@ void belonging_open_direct(struct live_event *event)
 
 void belonging_notify(struct live_event *event)
 {
-    struct params params;
     if (page_account(event->live) == NULL) return;
-    params_init(&params);
+    LOCAL_PARAMS(params);
     params_set(&params, "notify", params_get(event->params, "choice"));
     page_act(event, &(struct deed){.action = &action_change_room,
                                    .room = route_room(event->live->route),
                                    .params = &params});
-    params_close(&params);
 }
 
 void belonging_add_outsiders(struct belonging *belonging, struct live_event *event)

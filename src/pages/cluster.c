@@ -67,7 +67,7 @@ struct cluster_happening {
 };
 
 struct cluster_shared {
-    struct sidebar sidebar;
+    struct sidebar sidebar; /* first, for side_shared_of */
     struct slice ui_title, summary;
     struct zone zone;
     bool has_status;
@@ -81,10 +81,6 @@ struct cluster_shared {
     struct slice stopped, axis_middle, axis_end;
     struct cluster_tile tiles[TILES];
     size_t tiles_count;
-};
-
-struct cluster_model {
-    struct visitor visitor;
 };
 
 static void *cluster_shared_new(const struct shared_options *options)
@@ -416,15 +412,6 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
     return true;
 }
 
-/* ---- update ---- */
-
-static void cluster_mount(struct live *live, void *page)
-{
-    struct cluster_model *model = page;
-    const struct cluster_shared *shared = live->topic->shared;
-    visitor_mount(&model->visitor, live, &shared->sidebar);
-}
-
 /* ---- view ---- */
 
 struct cluster_page {
@@ -436,31 +423,29 @@ struct cluster_page {
 
 static void cluster_view_render(struct render *r, const void *page, const void *at)
 {
-    const struct cluster_model *model = page;
     const struct cluster_shared *shared = at;
-    if (model == NULL) {
+    if (page == NULL) {
         cluster_render(r, NULL, shared);
         return;
     }
     struct cluster_page view = {.strip_class = slice_of("strip")};
-    visitor_fill(&view.v, &model->visitor, &shared->sidebar, slice_of(""));
+    visitor_fill(&view.v, page, &shared->sidebar, slice_of(""));
     cluster_render(r, &view, shared);
     visitor_view_close(&view.v);
 }
 
 static void cluster_title(struct buf *out, const void *page, const void *at)
 {
-    const struct cluster_model *model = page;
     (void)at;
-    visitor_add_count(out, &model->visitor);
+    visitor_add_count(out, page);
     buf_add(out, slice_of("Cluster"));
 }
 
 static const struct view cluster_view = {
     .name = "cluster",
     .template = &cluster_template,
-    .page_size = sizeof(struct cluster_model),
-    .mount = cluster_mount,
+    .page_size = sizeof(struct visitor),
+    .mount = visitor_page_mount,
     .unmount = visitor_page_unmount,
     .render = cluster_view_render,
     .title = cluster_title,

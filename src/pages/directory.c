@@ -1,6 +1,9 @@
 #include "pages/directory.h"
 
+#include <stdlib.h>
+
 #include "base/json.h"
+#include "base/mem.h"
 #include "base/text.h"
 #include "chat/accounts.h"
 
@@ -101,8 +104,7 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query)
             continue;
         offer(&ranking, (struct found){card, rank_of(&ranking, card->name), card->name});
     }
-    json_add_key(out, "rooms");
-    buf_add_char(out, '[');
+    json_open_array(out, "rooms");
     for (size_t i = 0; i < ranking.count; i++) {
         card = ranking.best[i].item;
         begin_item(out, card->name, card->path);
@@ -120,8 +122,7 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
     LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     for (size_t place = 0; (name = host->room_at(host->owner, place)).len > 0; place++)
         offer(&ranking, (struct found){NULL, rank_of(&ranking, name), name});
-    json_add_key(out, "rooms");
-    buf_add_char(out, '[');
+    json_open_array(out, "rooms");
     for (size_t i = 0; i < ranking.count; i++) {
         buf_reset(&path);
         buf_add_char(&path, '/');
@@ -131,6 +132,28 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
     }
     buf_add_char(out, ']');
     ranking_close(&ranking);
+}
+
+static int by_activity(const void *left, const void *right)
+{
+    const struct room_card *a = *(const struct room_card *const *)left;
+    const struct room_card *b = *(const struct room_card *const *)right;
+    if (a->last_number == b->last_number) return id_compare(&a->id, &b->id);
+    return a->last_number > b->last_number ? -1 : 1;
+}
+
+struct cards directory_list_rooms(const struct accounts *accounts, const struct catalog *catalog,
+                                  const struct principal *principal)
+{
+    struct cards cards = {.count = 0};
+    const struct room_card *card;
+    for (size_t place = 0, capacity = 0; (card = catalog_next(catalog, &place)) != NULL;) {
+        if (!may_read_room(accounts, principal, card->key)) continue;
+        cards.items = mem_room(cards.items, cards.count, &capacity, sizeof(void *));
+        cards.items[cards.count++] = card;
+    }
+    if (cards.count > 0) qsort(cards.items, cards.count, sizeof(void *), by_activity);
+    return cards;
 }
 
 void directory_add_direct(struct buf *key, const struct account *one, const struct account *other)
@@ -191,8 +214,7 @@ void directory_add_people(struct buf *out, const struct directory_query *query)
 {
     struct ranking ranking;
     rank_people(&ranking, query);
-    json_add_key(out, "people");
-    buf_add_char(out, '[');
+    json_open_array(out, "people");
     for (size_t i = 0; i < ranking.count; i++)
         add_person(out, ranking.best[i].item, query);
     buf_add_char(out, ']');

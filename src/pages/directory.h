@@ -18,6 +18,15 @@ struct directory_query {
     void (*add_face)(struct buf *html, const struct live_host *host, const struct account *person);
 };
 
+struct cards {
+    const struct room_card **items; /* the caller frees them */
+    size_t count;
+};
+
+/* The rooms that the principal may read, the one with the newest message first. */
+struct cards directory_list_rooms(const struct accounts *accounts, const struct catalog *catalog,
+                                  const struct principal *principal);
+
 /* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
  * members. Archived rooms and direct conversations are not listed. */
 void directory_add_rooms(struct buf *out, const struct directory_query *query);

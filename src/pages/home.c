@@ -265,9 +265,8 @@ static void home_view_render(struct render *r, const void *page, const void *at)
 
 static void home_title(struct buf *out, const void *page, const void *at)
 {
-    const struct home_model *model = page;
     (void)at;
-    visitor_add_count(out, &model->visitor);
+    visitor_add_count(out, page);
     buf_add(out, slice_of("Rooms"));
 }
 

@@ -11,21 +11,14 @@ enum { ROWS_MAX = 500, TEXT_MAX = 4096 };
 
 /* ---- update ---- */
 
-static void act(struct live_event *event, const struct action *action)
-{
-    if (page_account(event->live) == NULL) return;
-    page_act(event,
-             &(struct deed){action, route_room(event->live->route), .params = event->params});
-}
-
 void members_add(struct live_event *event)
 {
-    act(event, &action_add_members);
+    page_act_here(event, &action_add_members);
 }
 
 void members_remove(struct live_event *event)
 {
-    act(event, &action_remove_member);
+    page_act_here(event, &action_remove_member);
 }
 
 void members_close(struct members *members)

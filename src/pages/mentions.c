@@ -14,11 +14,6 @@ struct mentions_model {
     uint64_t read_after; /* older mentions that are read belong to later pages */
 };
 
-static void *mentions_shared_new(const struct shared_options *options)
-{
-    return side_shared_new("/-/mentions", options->ui_title);
-}
-
 struct mentions_page {
     struct visitor_view v;
     struct slice strip, strip_class;
@@ -138,5 +133,5 @@ static const struct view mentions_view = {
     .title = mentions_title,
 };
 
-const struct page mentions_page = {&mentions_view, mentions_shared_new, side_shared_free,
-                                   side_shared_lists, .has_words = false};
+const struct page mentions_page = {&mentions_view, side_shared_new, side_shared_free,
+                                   side_shared_lists, .path = "/-/mentions"};

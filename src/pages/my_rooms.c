@@ -393,7 +393,7 @@ static void count_totals(struct counting *counting)
     elsewhere += replies;
     if (elsewhere > 0 || counting->unread > counting->open_only) /* on phones, above a room */
         add_rule(&mine->css, slice_of("back"), counting->unread - counting->open_only, elsewhere);
-    reader_set_title_count(live, counting->unread + mentions + replies);
+    live->reader->title_count = counting->unread + mentions + replies;
 }
 
 static void add_dots(struct buf *css, struct my_listing *listing, const struct live *live)

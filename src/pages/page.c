@@ -13,6 +13,12 @@ void page_act(struct live_event *event, const struct deed *deed)
     host->act(host->owner, live_defer(event), deed);
 }
 
+void page_act_here(struct live_event *event, const struct action *action)
+{
+    if (page_account(event->live) == NULL) return;
+    page_act(event, &(struct deed){action, route_room(event->live->route), .params = event->params});
+}
+
 void page_act_on(struct live_event *event, const struct action *action, struct slice room,
                  const struct account *person)
 {

@@ -42,8 +42,8 @@ struct reader { /* live->reader: survives a change of rooms */
     /* ---- for unread.c ---- */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */
-    uint64_t title_count;
     struct recent_positions recent;
+    uint64_t title_count; /* unread messages at the last rendering; my_rooms.c sets it */
 };
 
 enum {                              /* the kinds of handle_info, beside those in live/view.h */
@@ -149,6 +149,8 @@ void send_message(struct live_event *event, const struct command *command,
                   const struct json *uploads);
 /* Carries out an action for the event's user. PAGE_DONE follows. */
 void page_act(struct live_event *event, const struct deed *deed);
+/* The same in the page's room, with the event's fields. Does nothing in an open cluster. */
+void page_act_here(struct live_event *event, const struct action *action);
 /* The same for an action that is about one person, in a room or in none. */
 void page_act_on(struct live_event *event, const struct action *action, struct slice room,
                  const struct account *person);

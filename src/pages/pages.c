@@ -102,15 +102,6 @@ void pages_frame(struct buf *out, const struct frame *frame, struct spans *spans
     markup_add(out, "</div>\n</body>\n</html>\n");
 }
 
-void pages_add_unread(struct buf *out, uint64_t unread)
-{
-    if (unread == 0) return;
-    if (unread > 99)
-        markup_add(out, "(99+) ");
-    else
-        buf_printf(out, "(%" PRIu64 ") ", unread);
-}
-
 void pages_style_nonce(char out[PAGES_NONCE], const struct session *session)
 {
     enum { NONCE_BYTES = 16 };

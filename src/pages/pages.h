@@ -41,9 +41,6 @@ struct frame {
 /* Adds the whole page. `spans` gets its parts that may be compressed, or is NULL. */
 void pages_frame(struct buf *out, const struct frame *frame, struct spans *spans);
 
-/* Adds "(3) " before a title, or nothing for 0. */
-void pages_add_unread(struct buf *out, uint64_t unread);
-
 /* Makes the nonce of the reader's private style, for the Content-Security-Policy and
  * struct live_get. It is derived from the session id and issued_s, so pass the same session as to
  * token_add_session. Joins then derive the same nonce, which the client needs when it navigates to
@@ -80,6 +77,7 @@ struct shared_options {
     struct zone zone;
     bool is_status_apart; /* browsers cannot reach /status, as behind a proxy */
     struct slice ui_title;
+    const char *path; /* of struct page */
 };
 
 struct page {
@@ -87,6 +85,7 @@ struct page {
     void *(*shared_new)(const struct shared_options *options);
     void (*shared_free)(void *shared);
     bool (*shared_lists)(void *shared, struct lists *lists);
+    const char *path; /* for side_shared_new */
     bool has_words; /* its route has the parameters "q", "in" and "before" */
 };
 

@@ -60,8 +60,7 @@ static void add_reaction(struct buf *out, const struct reaction *reaction,
 {
     json_open(out, NULL);
     json_add_text(out, "emoji", reaction->emoji);
-    json_add_key(out, "names");
-    buf_add_char(out, '[');
+    json_open_array(out, "names");
     for (size_t i = 0; i < reaction->people && i < REACTORS_NAMED_MAX; i++) {
         struct sender_id id;
         memcpy(id.bytes, reaction->ids + i * sizeof id.bytes, sizeof id.bytes);

@@ -172,7 +172,7 @@ static void chat_unmount(struct live *live, void *page)
 {
     struct chat_model *model = page;
     live->reader->thread = 0;
-    visitor_unmount(&model->visitor);
+    visitor_page_unmount(live, page);
     belonging_close(&model->belonging);
     members_close(&model->members);
     if (model->panel != NULL) panel_close(model->panel);
@@ -271,7 +271,7 @@ static void on_sent(struct chat_model *model, const struct page_info *info)
 static bool read_number(const struct params *params, uint64_t *number)
 {
     struct slice id = params_get(params, "id");
-    return slice_starts(id, slice_of("m-")) && slice_to_u64(slice_skip(id, 2), number);
+    return slice_take(&id, "m-") && slice_to_u64(id, number);
 }
 
 static void mark_read(struct live_event *event)
@@ -339,10 +339,7 @@ static void thread_unread(struct live_event *event)
 
 static void follow(struct live_event *event)
 {
-    if (page_account(event->live) == NULL) return;
-    page_act(event, &(struct deed){.action = &action_follow,
-                                   .room = route_room(event->live->route),
-                                   .params = event->params});
+    page_act_here(event, &action_follow);
 }
 
 static void load(struct live_event *event, struct page_place place)
@@ -431,10 +428,8 @@ static void leave(struct live_event *event)
     struct chat_model *model = event->page;
     const struct action *action =
         params_has(event->params, "hidden") ? &action_change_room : &action_remove_member;
-    if (page_account(event->live) == NULL) return;
-    model->is_leaving = true;
-    page_act(event,
-             &(struct deed){action, route_room(event->live->route), .params = event->params});
+    model->is_leaving = page_account(event->live) != NULL;
+    page_act_here(event, action);
 }
 
 static const struct field seen_fields[] = {
@@ -588,9 +583,7 @@ struct room_page { /* the template's fields, for a single rendering */
     bool at_start, may_write;
     char nonce_text[COMMAND_ID_TEXT];
     char strip_text[2 * NODE_NAME_MAX + 96];
-    struct buf me_text;
     struct slice earlier, later; /* for browsers without JavaScript: links to the next pages */
-    struct buf earlier_text, later_text, back_text;
 };
 
 #include "room.heex.h"
@@ -665,44 +658,40 @@ static void fill_visitor(struct room_page *view, const struct chat_model *model,
     visitor_fill(&view->v, &model->visitor, sidebar, buf_slice(&more));
 }
 
+/* The address of a message or of its thread. Empty for the number 0. */
+static struct slice address_of(struct room_page *view, struct slice room, uint64_t number,
+                               void (*add)(struct buf *out, struct slice room, uint64_t number))
+{
+    LOCAL_BUF(text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
+    if (number != 0) add(&text, room, number);
+    return arena_keep(&view->v.mine.arena, buf_slice(&text));
+}
+
 static void fill_steps(struct room_page *view, const struct live *live)
 {
     const struct room_shared *shared = shared_of(live);
-    buf_init(&view->earlier_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
-    buf_init(&view->later_text, CHAT_PATH_MAX + RENDER_DIGITS_MAX);
+    uint64_t first = shared->lines_count > 0 ? shared->lines[0].number : shared->newest;
     /* A joined page has a script, and the link would change with each message. */
     if (live->state != LIVE_DEAD) return;
-    if (!view->at_start)
-        additions_add_address(&view->earlier_text, shared->room,
-                              shared->lines_count > 0 ? shared->lines[0].number : shared->newest);
-    if (shared->has_later) additions_add_address(&view->later_text, shared->room, shared->newest);
-    view->earlier = buf_slice(&view->earlier_text);
-    view->later = buf_slice(&view->later_text);
+    if (!view->at_start) view->earlier = address_of(view, shared->room, first, additions_add_address);
+    if (shared->has_later) view->later = address_of(view, shared->room, shared->newest, additions_add_address);
 }
 
 static void fill_back(struct room_page *view, const struct page_route *address)
 {
     struct slice room = route_room(address);
-    buf_init(&view->back_text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
-    if (address->number != 0) additions_add_address(&view->back_text, room, address->number);
-    if (address->panel == PANEL_THREAD)
-        thread_marks_add_address(&view->back_text, room, address->panel_number);
-    view->back = view->back_text.len == 0 ? view->path : buf_slice(&view->back_text);
-}
-
-static struct slice reply_address(struct room_page *view, struct slice room, uint64_t number)
-{
-    LOCAL_BUF(text, CHAT_PATH_MAX + 2 * RENDER_DIGITS_MAX);
-    if (number != 0) thread_marks_add_address(&text, room, number);
-    return arena_keep(&view->v.mine.arena, buf_slice(&text));
+    view->back = address->panel == PANEL_THREAD
+                     ? address_of(view, room, address->panel_number, thread_marks_add_address)
+                     : address_of(view, room, address->number, additions_add_address);
+    if (view->back.len == 0) view->back = view->path;
 }
 
 static void fill_panel(struct room_page *view, const struct panel *panel, struct slice room)
 {
     view->panel = *panel;
     view->may_reply = view->may_write && panel->takes_replies;
-    view->earlier_replies = reply_address(view, room, panel->earlier);
-    view->later_replies = reply_address(view, room, panel->later);
+    view->earlier_replies = address_of(view, room, panel->earlier, thread_marks_add_address);
+    view->later_replies = address_of(view, room, panel->later, thread_marks_add_address);
 }
 
 static void fill_following(struct room_page *view, const struct panel *panel,
@@ -731,12 +720,12 @@ static void fill(struct room_page *view, const struct chat_model *model,
         .page_from = model->page_from,
         .page_to = model->page_to,
     };
-    buf_init(&view->me_text, PERSON_MARK + 8);
-    side_add_mark(&view->me_text, &model->visitor.live->session->principal.id);
-    view->me = buf_slice(&view->me_text);
     command_id_text(view->nonce_text, &model->id);
     view->nonce = slice_make(view->nonce_text, COMMAND_ID_TEXT);
     fill_visitor(view, model, &topic->sidebar);
+    LOCAL_BUF(mark, PERSON_MARK + 8);
+    side_add_mark(&mark, &model->visitor.live->session->principal.id);
+    view->me = arena_move(&view->v.mine.arena, &mark);
     belonging_fill(&view->room, &model->belonging, model->visitor.live, &view->v.mine.arena);
     members_fill(&view->members, &model->members, model->visitor.live, &view->v.mine.arena);
     if (topic->state.gone_seq > 0) view->room.readers = "Earlier messages were deleted.";
@@ -768,10 +757,6 @@ static void chat_view_render(struct render *r, const void *page, const void *sha
         room_render(r, &view, shared);
     }
     visitor_view_close(&view.v);
-    buf_close(&view.me_text);
-    buf_close(&view.earlier_text);
-    buf_close(&view.later_text);
-    buf_close(&view.back_text);
 }
 
 /* Adds "(3) #lobby", with the number of unread messages in all rooms. */

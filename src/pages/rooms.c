@@ -1,11 +1,10 @@
 /* The list of all rooms that a person with an account may read: /-/rooms?q=WORDS&page=2. Also the
  * forms that start a room (/-/rooms?create=NAME) and a direct conversation (/-/people?q=NAME). */
-#include <stdlib.h>
-
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "pages/belonging.h"
+#include "pages/directory.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
 #include "pages/visitor.h"
@@ -23,11 +22,6 @@ struct rooms_model {
     struct errmsg error; /* its text may be empty */
 };
 
-static void *rooms_shared_new(const struct shared_options *options)
-{
-    return side_shared_new("/-/rooms", options->ui_title);
-}
-
 static bool may_read(const struct live *live, const struct room_card *card)
 {
     return card != NULL &&
@@ -39,39 +33,25 @@ static bool has_words(struct slice text, const struct buf *folded_words, struct 
     if (folded_words->len == 0) return true;
     buf_reset(scratch);
     text_fold_bare(scratch, text);
-    return scratch->len > 0 &&
-           memmem(scratch->at, scratch->len, folded_words->at, folded_words->len) != NULL;
-}
-
-static int by_activity(const void *left, const void *right)
-{
-    const struct room_card *a = *(const struct room_card *const *)left;
-    const struct room_card *b = *(const struct room_card *const *)right;
-    if (a->last_number == b->last_number) return id_compare(&a->id, &b->id);
-    return a->last_number > b->last_number ? -1 : 1;
+    return slice_search(buf_slice(scratch), buf_slice(folded_words)) < scratch->len;
 }
 
 static void choose_rooms(struct rooms_model *model, const struct live *live)
 {
-    const struct room_card *card, **cards = NULL;
-    size_t count = 0;
+    struct cards cards = directory_list_rooms(page_accounts(live->host), page_catalog(live->host), &live->session->principal);
+    size_t found = 0, first = paging_first(live->route, ROWS_MAX);
     LOCAL_BUF(words, FOLDED_MAX);
     LOCAL_BUF(scratch, FOLDED_MAX);
     text_fold_bare(&words, route_words(live->route));
-    for (size_t place = 0; (card = catalog_next(page_catalog(live->host), &place)) != NULL;) {
-        if (card_is_direct(card) || !may_read(live, card)) continue;
-        if (!has_words(card->name, &words, &scratch) &&
-            !has_words(card->state.description, &words, &scratch))
+    for (size_t i = 0; i < cards.count; i++) {
+        const struct room_card *card = cards.items[i];
+        if (card_is_direct(card) || (!has_words(card->name, &words, &scratch) &&
+            !has_words(card->state.description, &words, &scratch)))
             continue;
-        if ((count & (count - 1)) == 0) cards = mem_grow(cards, (2 * count + 1) * sizeof(void *));
-        cards[count++] = card;
+        if (found++ >= first && model->count < ROWS_MAX) model->ids[model->count++] = card->id;
     }
-    if (count > 0) qsort(cards, count, sizeof(void *), by_activity);
-    size_t first = paging_first(live->route, ROWS_MAX);
-    for (size_t i = first; i < count && i < first + ROWS_MAX; i++)
-        model->ids[model->count++] = cards[i]->id;
-    model->has_more = count > first + ROWS_MAX;
-    mem_free(cards);
+    model->has_more = found > first + ROWS_MAX;
+    mem_free(cards.items);
 }
 
 /* ---- update ---- */
@@ -79,7 +59,7 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
 static void rooms_mount(struct live *live, void *page)
 {
     struct rooms_model *model = page;
-    visitor_mount(&model->visitor, live, side_shared_of(live));
+    visitor_page_mount(live, page);
     if (page_account(live) == NULL)
         live_navigate(live, slice_of("/")); /* an open cluster lists all its rooms there */
     else if (live->route->has_bad_words)
@@ -235,5 +215,5 @@ static const struct view rooms_view = {
     .title = rooms_title,
 };
 
-const struct page rooms_page = {&rooms_view, rooms_shared_new, side_shared_free, side_shared_lists,
-                                .has_words = true};
+const struct page rooms_page = {&rooms_view, side_shared_new, side_shared_free, side_shared_lists,
+                                .path = "/-/rooms", .has_words = true};

@@ -126,9 +126,9 @@ static bool may_wait(struct live_event *event)
 static void on_say(struct live_event *event)
 {
     const struct json *payload = event->payload;
-    struct slice kind = json_slice(json_get(payload, "kind"));
+    struct slice kind = json_text(payload, "kind");
     struct page_route route;
-    struct command command = {.text = json_slice(json_get(payload, "text")),
+    struct command command = {.text = json_text(payload, "text"),
                               .about = say_number(payload, "about")};
     const char *refusal = NULL;
     if (!may_wait(event)) return;
@@ -137,7 +137,7 @@ static void on_say(struct live_event *event)
     else if (kind.len > 0 &&
              !(event_find_kind(kind, &command.kind) && is_conversation_kind(command.kind)))
         refusal = "This node does not know that command.";
-    else if (!command_id_from(&command.id, json_slice(json_get(payload, "id"))))
+    else if (!command_id_from(&command.id, json_text(payload, "id")))
         refusal = "This message has no valid id.";
     if (refusal != NULL) {
         answer_text(event, "refused", slice_from(refusal), NULL);
@@ -145,7 +145,7 @@ static void on_say(struct live_event *event)
     }
     command.room = route_room(&route);
     if (command.kind == EVENT_MESSAGE_SENT) command.thread = say_number(payload, "thread");
-    command.is_broadcast = json_to_bool(json_get(payload, "in_room"), false);
+    command.is_broadcast = json_flag(payload, "in_room");
     send_message(event, &command, json_get(payload, "files"));
 }
 
@@ -174,7 +174,7 @@ static const struct account *user_of(const struct channel *channel)
 static void on_direct(struct live_event *event)
 {
     const struct channel *channel = event->channel;
-    struct slice login = json_slice(json_get(event->payload, "login"));
+    struct slice login = json_text(event->payload, "login");
     if (channel->waits.count >= EVENTS_PENDING_MAX || user_of(channel) == NULL || login.len == 0)
         return;
     const struct account *other = accounts_find_login(page_accounts(channel->host), login);
@@ -251,10 +251,10 @@ static void on_find(struct live_event *event)
     struct directory_query query = {.accounts = page_accounts(host),
                                     .catalog = page_catalog(host),
                                     .reader = user_of(event->channel),
-                                    .typed = json_slice(json_get(event->payload, "text")),
+                                    .typed = json_text(event->payload, "text"),
                                     .host = host,
                                     .add_face = person_add_face};
-    query.wants_outsiders = json_to_bool(json_get(event->payload, "outsiders"), false);
+    query.wants_outsiders = json_flag(event->payload, "outsiders");
     if (event->live != NULL) room_id_of(&query.room, route_room(event->live->route));
     LOCAL_BUF(response, RESPONSE_MAX);
     buf_add_char(&response, '{');
@@ -293,10 +293,10 @@ static void on_look(struct live_event *event)
     const struct page_host *host = page_host(event->channel->host);
     const struct json *payload = event->payload;
     struct page_info info = {.number = say_number(payload, "number"),
-                             .is_away = json_to_bool(json_get(payload, "away"), false)};
+                             .is_away = json_flag(payload, "away")};
     if (event->live == NULL || event->live->route->room_len == 0) return;
     if (host->active != NULL)
-        host->active(host->owner, event->live, json_to_bool(json_get(payload, "active"), false));
+        host->active(host->owner, event->live, json_flag(payload, "active"));
     live_inform(event->live, PAGE_LOOKED, &info);
 }
 

@@ -20,11 +20,6 @@ struct search_model {
     struct errmsg error; /* its text may be empty */
 };
 
-static void *search_shared_new(const struct shared_options *options)
-{
-    return side_shared_new("/-/search", options->ui_title);
-}
-
 /* ---- update: a new search is a patch, so there are no events ---- */
 
 static void search_mount(struct live *live, void *page)
@@ -177,5 +172,5 @@ static const struct view search_view = {
     .title = search_title,
 };
 
-const struct page search_page = {&search_view, search_shared_new, side_shared_free,
-                                 side_shared_lists, .has_words = true};
+const struct page search_page = {&search_view, side_shared_new, side_shared_free,
+                                 side_shared_lists, .path = "/-/search", .has_words = true};

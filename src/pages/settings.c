@@ -17,11 +17,6 @@ struct settings_page {
 #define settings_shared side_shared
 #include "settings.heex.h"
 
-static void *settings_shared_new(const struct shared_options *options)
-{
-    return side_shared_new("/-/settings", options->ui_title);
-}
-
 static struct slice title_of(const struct visitor *visitor)
 {
     return slice_from(visitor->live->route->form == FORM_ROOM ? "Room settings" : "Settings");
@@ -60,5 +55,5 @@ static const struct view settings_view = {
     .title = settings_title,
 };
 
-const struct page settings_page = {&settings_view, settings_shared_new, side_shared_free,
-                                   side_shared_lists, .has_words = false};
+const struct page settings_page = {&settings_view, side_shared_new, side_shared_free,
+                                   side_shared_lists, .path = "/-/settings"};

@@ -3,19 +3,13 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "pages/pages.h"
 
 enum {
     SCRATCH_MAX = 16 * 1024,
     LONG_NAME = 22, /* code points that fit into the sidebar */
     NAMED_MAX = 6   /* names at the top of a room */
 };
-
-static struct slice keep(struct sidebar *sidebar, struct buf *scratch)
-{
-    struct slice text = arena_keep(&sidebar->arena, buf_slice(scratch));
-    buf_reset(scratch);
-    return text;
-}
 
 void side_add_mark(struct buf *out, const struct sender_id *id)
 {
@@ -106,7 +100,7 @@ static void add_person(struct sidebar *sidebar, const struct overview_person *fr
     struct sidebar_person person = {
         .name = arena_keep(&sidebar->arena, slice_make(from->name, from->name_len))};
     side_add_mark(scratch, &from->sender_id);
-    person.mark = keep(sidebar, scratch);
+    person.mark = arena_move(&sidebar->arena, scratch);
     if (from->is_typing) add_typist(sidebar, &person, &from->sender_id);
     sidebar->here++;
     if (sidebar->people_count == PRESENT_MAX) return;
@@ -143,7 +137,7 @@ static void name_people(struct sidebar *sidebar, struct buf *scratch)
     }
     if (named > 0 && sidebar->here > named)
         buf_printf(scratch, " and %zu more", sidebar->here - named);
-    sidebar->names = keep(sidebar, scratch);
+    sidebar->names = arena_move(&sidebar->arena, scratch);
 }
 
 /* ---- all ---- */
@@ -172,7 +166,7 @@ void sidebar_make(struct sidebar *sidebar, struct lists *lists, size_t rooms_max
     make_people(sidebar, &scratch);
     name_people(sidebar, &scratch);
     side_add_elsewhere(&scratch, lists->overview, sidebar->path);
-    sidebar->elsewhere.text = keep(sidebar, &scratch);
+    sidebar->elsewhere.text = arena_move(&sidebar->arena, &scratch);
 }
 
 bool sidebar_update(struct sidebar *sidebar, struct lists *lists)
@@ -187,11 +181,11 @@ bool sidebar_update(struct sidebar *sidebar, struct lists *lists)
 
 /* ---- pages that share only the sidebar ---- */
 
-void *side_shared_new(const char *path, struct slice ui_title)
+void *side_shared_new(const struct shared_options *options)
 {
     struct side_shared *shared = mem_new(sizeof *shared);
-    shared->ui_title = ui_title;
-    sidebar_init(&shared->sidebar, slice_from(path), slice_of(""));
+    shared->ui_title = options->ui_title;
+    sidebar_init(&shared->sidebar, slice_from(options->path), slice_of(""));
     return shared;
 }
 

@@ -61,13 +61,14 @@ void sidebar_make(struct sidebar *sidebar, struct lists *lists, size_t rooms_max
  * new. That costs much less, and there is nothing to broadcast. */
 bool sidebar_update(struct sidebar *sidebar, struct lists *lists);
 
-/* The shared model of a page whose readers share nothing but the sidebar. `path` is a constant. */
+/* The shared model of a page whose readers share nothing but the sidebar. */
 struct side_shared {
     struct sidebar sidebar;
     struct slice ui_title;
 };
 
-void *side_shared_new(const char *path, struct slice ui_title);
+struct shared_options;
+void *side_shared_new(const struct shared_options *options);
 void side_shared_free(void *shared);
 bool side_shared_lists(void *shared, struct lists *lists);
 

@@ -76,13 +76,13 @@ static enum live_find find(const struct channel *channel, struct slice path,
 static void read_params(struct live *live, const struct json *params)
 {
     struct reader *reader = live->reader;
-    struct slice from = json_slice(json_get(params, "from"));
+    struct slice from = json_text(params, "from");
     if (from.len > 0 && from.len <= NODE_NAME_MAX) memcpy(reader->from, from.at, from.len);
     reader->seen = say_number(params, "seen");
     reader->read = say_number(params, "read");
     reader->line = say_number(params, "line");
-    reader->touch = json_to_bool(json_get(params, "touch"), false);
-    reader->has_say = json_to_bool(json_get(params, "say"), false);
+    reader->touch = json_flag(params, "touch");
+    reader->has_say = json_flag(params, "say");
 }
 
 /* A row with an action runs it with the event's fields, for the reader themselves. Its room is the

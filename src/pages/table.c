@@ -25,10 +25,10 @@ static int hint_of(struct slice query)
     };
     while (query.len > 0) {
         struct slice field = slice_cut(&query, '&');
-        if (!slice_starts(field, slice_of("e="))) continue;
-        if (slice_is(slice_skip(field, 2), "unknown")) return HINT_UNKNOWN;
+        if (!slice_take(&field, "e=")) continue;
+        if (slice_is(field, "unknown")) return HINT_UNKNOWN;
         for (size_t i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
-            if (slice_is(slice_skip(field, 2), chat_rejection_code(rejections[i])))
+            if (slice_is(field, chat_rejection_code(rejections[i])))
                 return (int)rejections[i];
         }
         break;
@@ -39,8 +39,7 @@ static int hint_of(struct slice query)
 /* Reads "in", "q" and "before". "create" is like "q", and asks for the form of a new room. */
 static void read_words(struct slice query, struct page_route *address)
 {
-    struct params params;
-    params_init(&params);
+    LOCAL_PARAMS(params);
     params_read_form(&params, query);
     LOCAL_BUF(words, ROUTE_WORDS_MAX);
     if (params_get(&params, "in").len > 0) {
@@ -59,17 +58,14 @@ static void read_words(struct slice query, struct page_route *address)
         address->scope_len = (uint16_t)scope_len;
     }
     if (!slice_to_u64(params_get(&params, "before"), &address->before)) address->before = 0;
-    params_close(&params);
 }
 
 /* Reads "page". An invalid value means the first page. */
 static uint16_t read_pages_before(struct slice query)
 {
-    struct params params;
-    params_init(&params);
+    LOCAL_PARAMS(params);
     params_read_form(&params, query);
     uint64_t page = params_number(&params, "page", 1);
-    params_close(&params);
     return page == 0 || page > UINT16_MAX ? 0 : (uint16_t)(page - 1);
 }
 
@@ -102,13 +98,12 @@ static bool read_place(struct slice digits, uint64_t *number)
 /* Reads what follows the room: "123", "thread/123", "pins" or "members". */
 static bool read_rest(struct slice rest, struct page_route *address)
 {
-    struct slice thread = slice_of("thread/");
     if (slice_is(rest, "pins")) address->panel = PANEL_PINS;
     if (slice_is(rest, "members")) address->panel = PANEL_MEMBERS;
     if (address->panel != PANEL_NONE) return true;
-    if (!slice_starts(rest, thread)) return read_place(rest, &address->number);
+    if (!slice_take(&rest, "thread/")) return read_place(rest, &address->number);
     address->panel = PANEL_THREAD;
-    return read_place(slice_skip(rest, thread.len), &address->panel_number);
+    return read_place(rest, &address->panel_number);
 }
 
 /* Returns the path of the page that shows the form at `path`, or else `path` itself. */

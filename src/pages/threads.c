@@ -15,11 +15,6 @@ struct threads_model {
     uint64_t read_after; /* threads without a later or an unread reply belong to later pages */
 };
 
-static void *threads_shared_new(const struct shared_options *options)
-{
-    return side_shared_new("/-/threads", options->ui_title);
-}
-
 struct thread_row {
     struct result first, last; /* the first message, and the newest reply for this reader */
     struct slice path;
@@ -169,5 +164,5 @@ static const struct view threads_view = {
     .title = threads_title,
 };
 
-const struct page threads_page = {&threads_view, threads_shared_new, side_shared_free,
-                                  side_shared_lists, .has_words = false};
+const struct page threads_page = {&threads_view, side_shared_new, side_shared_free,
+                                  side_shared_lists, .path = "/-/threads"};

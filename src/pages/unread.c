@@ -140,13 +140,3 @@ uint64_t reader_room(const struct live *live)
     room_key_of(&room, route_room(live->route));
     return short_id(&room);
 }
-
-uint64_t reader_title_count(const struct live *live)
-{
-    return live->reader->title_count;
-}
-
-void reader_set_title_count(struct live *live, uint64_t count)
-{
-    live->reader->title_count = count;
-}

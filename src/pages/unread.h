@@ -45,10 +45,6 @@ void reader_begin(const struct live *live, uint64_t number);
 /* The open room, as the projections know it. */
 uint64_t reader_room(const struct live *live);
 
-/* The number of unread messages that the page's title shows. */
-uint64_t reader_title_count(const struct live *live);
-void reader_set_title_count(struct live *live, uint64_t count);
-
 /* The reader has seen a thread up to the message with this number. */
 void reader_saw_thread(struct live *live, uint64_t thread, uint64_t number);
 /* Marks a thread as unread from this reply on. */

@@ -22,8 +22,10 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
     if (page_hint(live) == CHAT_NAME_TAKEN) visitor->name_state = NAME_TAKEN;
 }
 
-void visitor_unmount(struct visitor *visitor)
+void visitor_page_unmount(struct live *live, void *page)
 {
+    struct visitor *visitor = page;
+    (void)live;
     mem_free(visitor->listing->tags);
     mem_free(visitor->listing->dots);
     mem_free(visitor->listing);
@@ -156,7 +158,11 @@ void visitor_view_close(struct visitor_view *view)
 
 void visitor_add_count(struct buf *title, const struct visitor *visitor)
 {
-    pages_add_unread(title, reader_title_count(visitor->live));
+    uint64_t unread = visitor->live->reader->title_count;
+    if (unread > 99)
+        buf_add(title, slice_of("(99+) "));
+    else if (unread > 0)
+        buf_printf(title, "(%u) ", (unsigned)unread);
 }
 
 /* ---- a page whose model begins with a struct visitor ---- */
@@ -173,12 +179,6 @@ bool visitor_has_new_dots(const struct live *live)
 void visitor_page_mount(struct live *live, void *page)
 {
     visitor_mount(page, live, side_shared_of(live));
-}
-
-void visitor_page_unmount(struct live *live, void *page)
-{
-    (void)live;
-    visitor_unmount(page);
 }
 
 static void read_all(struct live_event *event)

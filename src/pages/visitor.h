@@ -50,14 +50,13 @@ struct visitor_view {
     size_t page_rules_count;              /* 0 or 1; a list, so that it can be RENDER_UNCHANGED */
 };
 
-/* The sidebar of a page whose shared model is a struct side_shared. */
+/* The sidebar of a page whose shared model begins with one, as struct side_shared does. */
 static inline const struct sidebar *side_shared_of(const struct live *live)
 {
-    return &((const struct side_shared *)live->topic->shared)->sidebar;
+    return live->topic->shared;
 }
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar);
-void visitor_unmount(struct visitor *visitor);
 /* Handles the event "set_name". The visitor must be the first member of the page's model. */
 void visitor_set_name(struct live_event *event);
 

@@ -5,6 +5,7 @@
 #include "base/crypto.h"
 #include "base/text.h"
 #include "node/worker/submit.h"
+#include "pages/lists.h"
 #include "pages/pages.h"
 #include "site/site_internal.h"
 
@@ -62,13 +63,6 @@ static void post_session(struct request_context *ctx, const struct params *param
     go_back(ctx, params, buf_slice(&path));
 }
 
-/* Appends the room's path, or the home page's if the room is empty. */
-static void add_room_path(struct buf *out, struct slice room)
-{
-    buf_add_char(out, '/');
-    text_escape_url(out, room);
-}
-
 static void post_rooms(struct request_context *ctx, const struct params *params)
 {
     struct slice typed = params_get(params, "room");
@@ -82,7 +76,7 @@ static void post_rooms(struct request_context *ctx, const struct params *params)
         buf_add(&path, slice_of("/-/rooms?q="));
         text_escape_url(&path, typed);
     } else if (room != NULL) {
-        add_room_path(&path, room_access_name(room));
+        side_add_path(&path, room_access_name(room));
     } else {
         buf_add(&path, slice_of("/?e=invalid_room"));
     }
@@ -94,7 +88,7 @@ static void on_posted(void *owner, const struct command *command, const struct o
 {
     struct request_context *ctx = owner;
     LOCAL_BUF(path, HTTP_BODY_MAX);
-    add_room_path(&path, command->room);
+    side_add_path(&path, command->room);
     if (command->thread != 0) buf_printf(&path, "/thread/%" PRIu64, command->thread);
     if (outcome->status != 0) buf_printf(&path, "?e=%s", outcome->code);
     site_redirect(ctx, buf_slice(&path));

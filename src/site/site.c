@@ -332,7 +332,7 @@ static void finish_visit(struct visit *visit)
 
 static void on_rendered(struct live_get *get)
 {
-    struct visit *visit = (struct visit *)(void *)((char *)get - offsetof(struct visit, get));
+    struct visit *visit = CONTAINER_OF(get, struct visit, get);
     struct site *site = visit->site;
     if (visit->cookie.needs_cookie) site_add_cookie(visit->ctx, &visit->cookie);
 
@@ -479,7 +479,7 @@ static void on_newest_read(void *owner, const struct history_result *result)
 
 static void on_visit_ready(struct room_waiter *waiter, int status)
 {
-    struct visit *visit = (struct visit *)(void *)waiter; /* `waiter` is the first member */
+    struct visit *visit = CONTAINER_OF(waiter, struct visit, waiter);
     if (status != 0)
         reject_visit(visit);
     else if (visit->address.number != 0 && !is_in_thread(visit))

@@ -5,7 +5,6 @@
 #include "api/access.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "node/worker/web_thread.h"
 
 const struct field list_fields[] = {{.name = "after"}, {0}};
@@ -33,8 +32,6 @@ bool list_is_for_admin(struct request_context *ctx)
     return is_allowed(ctx, principal_is_admin(&ctx->caller.principal),
                       chat_rejection_message(CHAT_FORBIDDEN));
 }
-
-enum { FOLDED_MAX = 32 * 1024 };
 
 static void add(struct list *list, const struct account *account, const struct credential *link)
 {
@@ -104,41 +101,6 @@ void list_add_next(struct buf *json, const struct list *list, size_t place)
         json_add_text(json, "next", slice_from(list->items[place - 1].account->login));
     else
         json_add_null(json, "next");
-}
-
-bool list_matches(struct slice text, struct slice words)
-{
-    if (words.len == 0) return true;
-    LOCAL_BUF(all, FOLDED_MAX);
-    LOCAL_BUF(wanted, FOLDED_MAX);
-    text_fold_bare(&all, text);
-    text_fold_bare(&wanted, text_beginning(words, ROOM_TITLE_MAX));
-    return wanted.len == 0 ||
-           (all.len > 0 && memmem(all.at, all.len, wanted.at, wanted.len) != NULL);
-}
-
-static int by_activity(const void *left, const void *right)
-{
-    const struct room_card *a = *(const struct room_card *const *)left;
-    const struct room_card *b = *(const struct room_card *const *)right;
-    if (a->last_number == b->last_number) return id_compare(&a->id, &b->id);
-    return a->last_number > b->last_number ? -1 : 1;
-}
-
-struct cards list_rooms(const struct request_context *ctx, struct slice words)
-{
-    struct cards cards = {.count = 0};
-    const struct room_card *card;
-    for (size_t place = 0; (card = catalog_next(ctx->catalog, &place)) != NULL;) {
-        if (!may_read_room(ctx->accounts, &ctx->caller.principal, card->key) ||
-            !(list_matches(card->name, words) || list_matches(card->state.description, words)))
-            continue;
-        if ((cards.count & (cards.count - 1)) == 0)
-            cards.items = mem_grow(cards.items, (2 * cards.count + 1) * sizeof(void *));
-        cards.items[cards.count++] = card;
-    }
-    if (cards.count > 0) qsort(cards.items, cards.count, sizeof(void *), by_activity);
-    return cards;
 }
 
 struct list list_bots(const struct accounts *accounts)

@@ -1,5 +1,5 @@
-/* The lists that the API and the pages both show: people, bots, invitations, rooms and
- * the audit log. For one web thread.
+/* The lists that the API and the pages both show: people, bots, invitations and the audit log.
+ * For one web thread.
  */
 #pragma once
 #include "api/context.h"
@@ -32,17 +32,6 @@ struct list list_members(const struct accounts *accounts, const struct room_id *
 size_t list_after(const struct list *list, struct slice login);
 void list_add_next(struct buf *json, const struct list *list, size_t place);
 extern const struct field list_fields[]; /* the parameter "after" */
-
-struct cards {
-    const struct room_card **items; /* the caller frees them */
-    size_t count;
-};
-
-/* The rooms that the caller may read and whose name or description has these words, the one with
- * the newest message first. The items point into ctx->catalog. */
-struct cards list_rooms(const struct request_context *ctx, struct slice words);
-/* Does the text contain the words? Ignores case and accents. */
-bool list_matches(struct slice text, struct slice words);
 
 /* How the person signs in. */
 enum sign_in_way list_way(const struct account *account);

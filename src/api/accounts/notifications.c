@@ -28,8 +28,9 @@ static void add_time(struct buf *out, const char *key, unsigned minutes, bool is
         buf_add(out, slice_of("\"\""));
 }
 
-static void respond_choices(struct request_context *ctx)
+void reply_choices(struct request_context *ctx, const struct task *task)
 {
+    (void)task;
     const struct notify_choices *choices = &caller_account(ctx)->choices;
     bool is_quiet = choices->quiet_from != choices->quiet_until;
     struct buf *body = context_begin_json(ctx);
@@ -40,8 +41,9 @@ static void respond_choices(struct request_context *ctx)
     context_end_json(ctx, 200);
 }
 
-static void respond_device(struct request_context *ctx)
+void reply_device(struct request_context *ctx, const struct task *task)
 {
+    (void)task;
     const struct credential *session = caller_session(ctx);
     const uint8_t *key = accounts_push_key(ctx->accounts);
     uint8_t public[PUSH_PUBLIC_SIZE];
@@ -59,28 +61,16 @@ static void respond_device(struct request_context *ctx)
     context_end_json(ctx, 200);
 }
 
-void reply_choices(struct request_context *ctx, const struct task *task)
-{
-    (void)task;
-    respond_choices(ctx);
-}
-
 void handle_choices(struct request_context *ctx, const struct http_request *request)
 {
     (void)request;
-    if (list_is_for_person(ctx)) respond_choices(ctx);
-}
-
-void reply_device(struct request_context *ctx, const struct task *task)
-{
-    (void)task;
-    respond_device(ctx);
+    if (list_is_for_person(ctx)) reply_choices(ctx, NULL);
 }
 
 void handle_device(struct request_context *ctx, const struct http_request *request)
 {
     (void)request;
-    if (list_is_for_person(ctx)) respond_device(ctx);
+    if (list_is_for_person(ctx)) reply_device(ctx, NULL);
 }
 
 /* ---- the test ---- */

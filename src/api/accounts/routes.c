@@ -113,7 +113,7 @@ void handle_sessions(struct request_context *ctx, const struct http_request *req
     struct directory directory = web_thread_directory(ctx->thread);
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
     struct buf *body = context_begin_json(ctx);
-    buf_add(body, slice_of("\"sessions\":["));
+    json_open_array(body, "sessions");
     for (size_t i = 0; i < account->credentials_count; i++) {
         const struct credential *session = &account->credentials[i];
         if (session->kind != CREDENTIAL_SESSION ||
@@ -136,7 +136,7 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
     if (query == NULL) return;
     struct list list = list_people(ctx->accounts);
     struct buf *body = context_begin_json(ctx);
-    buf_add(body, slice_of("\"accounts\":["));
+    json_open_array(body, "accounts");
     size_t place = list_after(&list, params_get(query, "after"));
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
         json_open(body, NULL);
@@ -183,7 +183,7 @@ void handle_invitations(struct request_context *ctx, const struct http_request *
     size_t i = 0;
     while (before != 0 && i < list.count && list.items[i].invitation->number >= before)
         i++;
-    buf_add(body, slice_of("\"invitations\":["));
+    json_open_array(body, "invitations");
     for (size_t end = i + INVITATIONS_PAGE; i < list.count && i < end; i++) {
         json_open(body, NULL);
         add_credential(body, list.items[i].invitation);
@@ -208,7 +208,7 @@ static void on_audit(void *owner, const struct audit *audit)
         return;
     }
     struct buf *body = context_begin_json(ctx);
-    buf_add(body, slice_of("\"entries\":["));
+    json_open_array(body, "entries");
     LOCAL_BUF(text, RESPONSE_MAX);
     for (size_t i = 0; i < audit->count; i++) {
         const struct audit_entry *entry = &audit->entries[i];

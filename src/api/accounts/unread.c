@@ -22,7 +22,7 @@ static void add_rooms(struct buf *out, const struct web_thread *thread, const st
                                   .owner = &viewers_markers(thread->viewers)->view};
     inbox_open(&reader);
     summary_load(&summary, &reader);
-    buf_add(out, slice_of("\"rooms\":["));
+    json_open_array(out, "rooms");
     for (size_t i = 0; i < summary.count; i++) {
         const struct summary_row *row = &summary.rows[i];
         const struct room_card *card =
