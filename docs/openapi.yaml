@@ -2365,6 +2365,7 @@ components:
               backup_lacks_bytes: {type: integer, nullable: true, description: The disk space that it lacks for its next backup; an estimate}
               files_full: {type: boolean, description: Its disk has less room than `files.min_free`}
               lacks_files: {type: boolean, description: It has not fetched all files yet}
+              problems: {type: array, items: *text, description: 'The checks that fail on its machine: see operations.md'}
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}
               other_cluster:
                 type: boolean
