@@ -105,3 +105,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }} has had no good backup for over a day"}
+      - alert: LiveTeaProblem
+        expr: livetea_problem == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "The check {{ $labels.check }} fails on {{ $labels.instance }}"}

@@ -241,3 +241,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: tea, instance: a}
             exp_annotations: {summary: a lacks files that no other node has}
+
+  - name: a check fails
+    interval: 15s
+    input_series:
+      - {series: 'livetea_problem{job="tea", instance="a", check="https"}', values: '0x4 1x20'}
+    alert_rule_test:
+      - {alertname: LiveTeaProblem, eval_time: 2m, exp_alerts: []}
+      - alertname: LiveTeaProblem
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, instance: a, check: https}
+            exp_annotations: {summary: The check https fails on a}
