@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/accounts.h"
+#include "pages/lists.h"
 
 enum { FOLDED_MAX = 4 * ROOM_TITLE_MAX, FACE_MAX = 1024 };
 enum rank { RANK_NONE, RANK_INSIDE, RANK_WORD, RANK_START, RANK_WHOLE };
@@ -125,8 +126,7 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
     json_open_array(out, "rooms");
     for (size_t i = 0; i < ranking.count; i++) {
         buf_reset(&path);
-        buf_add_char(&path, '/');
-        text_escape_url(&path, ranking.best[i].name);
+        side_add_path(&path, ranking.best[i].name);
         begin_item(out, ranking.best[i].name, buf_slice(&path));
         buf_add_char(out, '}');
     }

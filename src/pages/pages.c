@@ -11,12 +11,10 @@
 
 static void add_asset(struct buf *out, const struct frame *frame, const char *name)
 {
-    if (frame->add_asset != NULL) {
+    if (frame->add_asset != NULL)
         frame->add_asset(out, name);
-        return;
-    }
-    markup_add(out, "/assets/");
-    markup_add(out, name);
+    else
+        buf_printf(out, "/assets/%s", name);
 }
 
 static void add_script(struct buf *out, const struct frame *frame, const char *name, bool tracked)
@@ -28,9 +26,7 @@ static void add_script(struct buf *out, const struct frame *frame, const char *n
 
 static void add_meta(struct buf *out, const char *name, struct slice content)
 {
-    markup_add(out, "<meta name=\"");
-    markup_add(out, name);
-    markup_add(out, "\" content=\"");
+    buf_printf(out, "<meta name=\"%s\" content=\"", name);
     buf_add_html(out, content);
     markup_add(out, "\">\n");
 }
@@ -177,11 +173,7 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool form
     markup_add(out, "default-src 'none'; script-src 'self'");
     add_exact_nodes(out, nodes, "/assets/");
     markup_add(out, "; style-src 'self'");
-    if (nonce != NULL) {
-        markup_add(out, " 'nonce-");
-        markup_add(out, nonce);
-        buf_add_char(out, '\'');
-    }
+    if (nonce != NULL) buf_printf(out, " 'nonce-%s'", nonce);
     /* A page whose own node has died gets and sends files at another one. */
     markup_add(out, "; img-src 'self' data: blob:");
     add_nodes(out, nodes, " http:", " https:");

@@ -57,7 +57,6 @@ struct chat_model {
     uint64_t page_from, page_to; /* numbers of the first and last message of the latest such page */
     uint64_t oldest;             /* the page has no message before this number */
     uint32_t draft_len;
-    uint16_t hint_len;
     uint16_t older_asked; /* requested pages of older messages that have not come yet */
     uint16_t older_stale; /* how many of those must be dropped */
     bool at_start;        /* the room's first message is loaded */
@@ -70,16 +69,10 @@ static const struct room_shared *shared_of(const struct live *live)
     return live->topic->shared;
 }
 
-static struct slice kept(const char *at, uint32_t len)
-{
-    return slice_make(at, at == NULL ? 0 : len);
-}
-
 static void set_hint(struct chat_model *model, struct slice error_message)
 {
     mem_free(model->hint);
     model->hint = error_message.len == 0 ? NULL : mem_string(error_message.at, error_message.len);
-    model->hint_len = (uint16_t)error_message.len;
 }
 
 /* Sets the timer for the next time in the model. */
@@ -245,7 +238,7 @@ static void on_sent(struct chat_model *model, const struct page_info *info)
 {
     const struct command *command = info->command;
     const struct outcome *outcome = info->outcome;
-    struct slice draft = kept(model->draft, model->draft_len);
+    struct slice draft = slice_make(model->draft, model->draft_len);
     if (!command_id_equal(&command->id, &model->id) || !slice_equal(command->text, draft))
         return; /* the user has sent another message since */
     if (outcome->status == 0) {
@@ -673,8 +666,10 @@ static void fill_steps(struct room_page *view, const struct live *live)
     uint64_t first = shared->lines_count > 0 ? shared->lines[0].number : shared->newest;
     /* A joined page has a script, and the link would change with each message. */
     if (live->state != LIVE_DEAD) return;
-    if (!view->at_start) view->earlier = address_of(view, shared->room, first, additions_add_address);
-    if (shared->has_later) view->later = address_of(view, shared->room, shared->newest, additions_add_address);
+    if (!view->at_start)
+        view->earlier = address_of(view, shared->room, first, additions_add_address);
+    if (shared->has_later)
+        view->later = address_of(view, shared->room, shared->newest, additions_add_address);
 }
 
 static void fill_back(struct room_page *view, const struct page_route *address)
@@ -710,8 +705,8 @@ static void fill(struct room_page *view, const struct chat_model *model,
     const struct room_shared *topic = shared_of(model->visitor.live);
     *view = (struct room_page){
         .path = shared->sidebar.path,
-        .draft = kept(model->draft, model->draft_len),
-        .hint = kept(model->hint, model->hint_len),
+        .draft = slice_make(model->draft, model->draft_len),
+        .hint = slice_from(model->hint),
         .enter_hint = model->visitor.live->reader->touch ? slice_of("enter") : slice_of("send"),
         .aria_live = model->quiet ? slice_of("off") : slice_of("polite"),
         .at_start = model->at_start,

@@ -13,7 +13,6 @@ void visitor_mount(struct visitor *visitor, struct live *live, const struct side
     LOCAL_BUF(token, TOKEN_MAX);
     token_add_csrf(&token, &page_host(live->host)->keys, live->session->csrf);
     visitor->csrf = mem_string(token.at, token.len);
-    visitor->csrf_len = (uint16_t)token.len;
     pages_style_nonce(visitor->style_nonce, live->session);
     name_ways(visitor->ways, session_name(live->session),
               slice_from(live->session->principal.login));
@@ -40,7 +39,6 @@ void visitor_set_name(struct live_event *event)
     if (text_name(&name, params_get(event->params, "name"))) {
         mem_free(visitor->name);
         visitor->name = mem_string(name.at, name.len);
-        visitor->name_len = (uint16_t)name.len;
         visitor->name_state = NAME_GIVEN;
     } else {
         visitor->name_state = NAME_INVALID;
@@ -131,9 +129,9 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
     bool is_login = session_is_login(visitor->live->session->id);
     const struct principal *principal = &visitor->live->session->principal;
     *view = (struct visitor_view){
-        .csrf = slice_make(visitor->csrf, visitor->csrf_len),
+        .csrf = slice_from(visitor->csrf),
         .name = name,
-        .name_given = visitor->name == NULL ? name : slice_make(visitor->name, visitor->name_len),
+        .name_given = visitor->name == NULL ? name : slice_from(visitor->name),
         .has_name = name.len > 0,
         .may_rename = name.len > 0 && principal->kind == PRINCIPAL_VISITOR,
         .is_login = is_login,

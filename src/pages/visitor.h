@@ -23,7 +23,6 @@ struct visitor {
     struct my_listing *listing; /* a rendering updates it */
     char *csrf;                 /* the csrf token for forms */
     char *name;                 /* as entered in the form, or NULL */
-    uint16_t csrf_len, name_len;
     enum name_state name_state;
     uint64_t watched; /* see my_rooms_make; a room's page sets it */
     char style_nonce[PAGES_NONCE];
