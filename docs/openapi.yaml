@@ -852,6 +852,36 @@ paths:
         '409': {$ref: '#/components/responses/Error'}
         '415': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Error'}
+  /api/cluster/settings:
+    get:
+      tags: [Administration]
+      operationId: listSharedSettings
+      summary: List the settings that all nodes can share
+      security: [{administrator: []}]
+      responses:
+        '200': {$ref: '#/components/responses/SharedSettings'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        default: {$ref: '#/components/responses/Error'}
+    patch:
+      tags: [Administration]
+      operationId: changeSharedSettings
+      summary: Set or unset shared settings, all or none
+      description: If another change comes first, the response is 503 `busy`. Send it again then.
+      security: [{administrator: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: Null or an empty string unsets a setting
+              additionalProperties: {type: string, nullable: true}
+            example: {files.max_size: 500MiB}
+      responses:
+        '200': {$ref: '#/components/responses/SharedSettings'}
+        '401': {$ref: '#/components/responses/NotAdministrator'}
+        '422': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Error'}
   /api/cluster/programs:
     get:
       tags: [Administration]
@@ -1709,6 +1739,24 @@ components:
       example: 30s
 
   responses:
+    SharedSettings:
+      description: The settings. The value of `accounts.oidc_secret` is never shown.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [settings]
+            properties:
+              settings:
+                type: array
+                items:
+                  type: object
+                  required: [name, shared, needs_restart, value]
+                  properties:
+                    name: {type: string}
+                    shared: {type: boolean, description: Otherwise the value is this node's}
+                    needs_restart: {type: boolean, description: A change waits for a restart}
+                    value: {type: string}
     Error:
       description: |
         Another error: 404 `not_found`, 405 `method_not_allowed`, 421 `unknown_host` (a browser used
@@ -1958,7 +2006,7 @@ components:
             messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
             message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
             thread_followed, team_named, status_set, sign_in_rule_set, factor_set, factor_ended,
-            code_used, provider_allowed, provider_refused]
+            code_used, provider_allowed, provider_refused, settings_shared]
           description: Messages have none
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: Position in raft's log}

@@ -267,6 +267,11 @@ void node_admit_tick(struct node *node, uint64_t now_ms)
         if (admissions->used[i].stage != STAGE_OVER) step(node, &admissions->used[i]);
 }
 
+void node_set_welcome(struct node *node, struct slice welcome)
+{
+    node->options.welcome = welcome;
+}
+
 void node_admit_close(struct node *node)
 {
     close_link(node->admissions);

@@ -17,6 +17,8 @@ struct link;
 struct node;
 
 void node_admit_start(struct node *node);
+/* Replaces options.welcome, and borrows the bytes like that. */
+void node_set_welcome(struct node *node, struct slice welcome);
 void node_admit_tick(struct node *node, uint64_t now_ms);
 /* Call it after node_requests_close. */
 void node_admit_close(struct node *node);

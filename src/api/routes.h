@@ -79,6 +79,8 @@
       ROUTE_DELETES, FOR_ADMINS, handle_reaction_removal)                                         \
     X(ROUTE_WEBHOOK_SKIP, "/api/cluster/webhooks/:name/skip", ROUTE_WRITES, FOR_ADMINS,           \
       handle_webhook_skip)                                                                        \
+    X(ROUTE_SHARED, "/api/cluster/settings", ROUTE_READS | ROUTE_PATCHES, FOR_ADMINS,             \
+      handle_shared_settings)                                                                     \
     X(ROUTE_BACKUP, "/api/cluster/backup", ROUTE_READS | ROUTE_WRITES, FOR_ADMINS, handle_backup) \
     X(ROUTE_ANY_FILE, "/api/cluster/files/:number/:place", ROUTE_READS, FOR_ADMINS, handle_file)  \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,              \

@@ -1,11 +1,11 @@
-/* Commands that need the table of settings: serve, check-config and default-config. Also gen-secret
- * and version, which do not contact a node.
+/* Commands that need the table of settings: serve, config, check-config and default-config. Also
+ * gen-secret and version, which do not contact a node.
  */
 #pragma once
 #include "cli/cli.h"
 
 extern const struct cli_command serve_command, check_config_command, default_config_command,
-    gen_secret_command, version_command;
+    config_command, gen_secret_command, version_command;
 
 /* "livetea 0.1.0 (abc1234)" */
 const char *version_line(void);

@@ -5,6 +5,9 @@
  * domain thread's state, the web threads with their bound sockets, the store thread, the node,
  * and all loops.
  *
+ * Shared settings: this thread loads the settings again when the store has new ones, and sends
+ * them to the other threads. Those may still use older ones, which are only freed at the end.
+ *
  * Stop: requested by a signal, an administrator, or a cluster that has removed this node
  * (MSG_DRAIN_ASKED). A second request can only shorten the time that browsers get. The order
  * matters, because each thread still sends thread messages to those that stop after it:
@@ -38,7 +41,9 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/version.h"
+#include "config/reserves.h"
 #include "config/secret.h"
+#include "config/shared.h"
 #include "config/welcome.h"
 #include "node/domain/domain_thread.h"
 #include "node/fatal.h"
@@ -48,17 +53,25 @@
 #include "node/sign_in_services.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
+#include "store/read_all.h"
 #include "webhooks/delivery.h"
 
 enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, POLL_MS = 10 };
 
 enum phase { OPENING, RUNNING, HANDING_OVER, DRAINING, STOPPING };
 
+struct generation { /* of the settings */
+    struct generation *older;
+    struct config config;
+    struct shared_report report;
+    struct buf welcome;
+};
+
 struct server {
-    const struct config *config;
+    const struct config *config;          /* in use */
+    struct generation *generation, *used; /* the newest, and the newest that has worked */
     struct data_dir dir;
     struct secret secret;
-    struct buf welcome;
     struct nonces nonces;
     struct sign_in_services services;
     struct zones *zones;
@@ -68,7 +81,7 @@ struct server {
     struct files_thread *files;
     struct push_thread *push;
     struct search_thread *search;
-    struct webhooks *webhooks; /* NULL = there are none */
+    struct webhooks *webhooks;
     struct web_thread *web[HTTP_THREADS_MAX];
     struct api *apis[HTTP_THREADS_MAX]; /* of the web threads */
     uint32_t web_count;
@@ -86,6 +99,89 @@ struct server {
     uint64_t stop_at_ms;     /* browsers still connected then are disconnected */
     bool was_signalled;
 };
+
+/* ---- shared settings ---- */
+
+/* Loads the settings with the shared ones of the store, or else with the copy of those. */
+static int load_wanted(const struct server *server, struct config *wanted, struct errmsg *errmsg)
+{
+    struct event_reader *reader = NULL;
+    struct slice text = {NULL, 0};
+    uint64_t number;
+    int rv = event_reader_once(&reader, server->event_store, NULL);
+    if (rv == 0) rv = event_reader_settings(reader, &number, &text);
+    if (rv == 0 && text.len > 0 && shared_save(server->config, text) != 0)
+        log_warn("shared settings not copied", "reason=\"%s\"", strerror(errno));
+    if (rv == 0 && text.len > 0) rv = config_load_again(wanted, server->config, text, errmsg);
+    if (reader != NULL) event_reader_close(reader);
+    return rv;
+}
+
+/* Makes a generation with the newest settings, as far as they can be used now. */
+static int add_generation(struct server *server, struct errmsg *errmsg)
+{
+    struct generation *new = mem_new(sizeof *new);
+    struct config *wanted = mem_copy(server->config, sizeof *wanted);
+    new->older = server->generation;
+    new->config = *server->config;
+    server->generation = new;
+    buf_init(&new->welcome, WELCOME_MAX);
+    int rv = load_wanted(server, wanted, errmsg);
+    if (rv == 0) rv = welcome_write(&new->welcome, wanted, &server->secret, errmsg);
+    if (rv == 0) shared_take(&new->config, wanted, server->phase == OPENING, &new->report);
+    if (new->report.problem[0] != '\0')
+        log_warn("shared settings", "note=\"this node %s\"", new->report.problem);
+    crypto_forget(wanted, sizeof *wanted);
+    mem_free(wanted);
+    return rv;
+}
+
+static void send_settings(struct server *server, const char *problem)
+{
+    const struct generation *used = server->used;
+    struct settings_msg msg = {.msg.kind = MSG_SETTINGS,
+                               .config = server->config,
+                               .welcome = buf_slice(&used->welcome),
+                               .problem = problem == NULL ? used->report.problem : problem,
+                               .values = used->report.values};
+    for (uint32_t i = 0; i < server->web_count; i++)
+        mailbox_send(web_thread_mailbox(server->web[i]), mem_copy(&msg, sizeof msg));
+    mailbox_send(push_thread_mailbox(server->push), mem_copy(&msg, sizeof msg));
+    mailbox_send(domain_thread_mailbox(server->domain), mem_copy(&msg, sizeof msg));
+}
+
+static int use_generation(struct server *server, struct errmsg *errmsg)
+{
+    const struct config *config = &server->generation->config;
+    struct endpoints *endpoints = NULL;
+    int rv = sign_in_services_follow(&server->services, config, errmsg);
+    if (rv == 0) rv = config_endpoints(&endpoints, config, errmsg);
+    if (rv != 0) return rv;
+    webhooks_set(server->webhooks, endpoints);
+    server->used = server->generation;
+    server->config = config;
+    return 0;
+}
+
+static void follow_shared(struct server *server)
+{
+    struct errmsg errmsg = {"the history cannot be read"};
+    bool is_done = add_generation(server, &errmsg) == 0 && use_generation(server, &errmsg) == 0;
+    if (!is_done) log_warn("shared settings not used", "reason=\"%s\"", errmsg.text);
+    send_settings(server, is_done ? NULL : "cannot load the shared settings: see its log.");
+}
+
+static void free_generations(struct generation *generation)
+{
+    for (struct generation *older; generation != NULL; generation = older) {
+        older = generation->older;
+        if (generation->welcome.len > 0)
+            crypto_forget(generation->welcome.at, generation->welcome.len);
+        buf_close(&generation->welcome);
+        crypto_forget(generation, sizeof *generation);
+        mem_free(generation);
+    }
+}
 
 /* ---- stopping ---- */
 
@@ -150,10 +246,15 @@ static void on_stop_signal(uv_signal_t *handle, int number)
 static void on_msg(void *owner, struct msg *msg)
 {
     struct server *server = owner;
-    assert(msg->kind == MSG_DRAIN_ASKED);
-    const struct drain_msg *drain = (const struct drain_msg *)msg;
-    log_info("stopping", "reason=\"%s\" timeout_ms=%u", drain->reason, (unsigned)drain->timeout_ms);
-    stop_within(server, drain->timeout_ms);
+    if (msg->kind == MSG_DRAIN_ASKED) {
+        const struct drain_msg *drain = (const struct drain_msg *)msg;
+        log_info("stopping", "reason=\"%s\" timeout_ms=%u", drain->reason,
+                 (unsigned)drain->timeout_ms);
+        stop_within(server, drain->timeout_ms);
+    } else if (server->phase == RUNNING) {
+        assert(msg->kind == MSG_SHARED);
+        follow_shared(server);
+    }
     mem_free(msg);
 }
 
@@ -351,8 +452,6 @@ static int open_data(struct server *server, struct errmsg *errmsg)
     rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
                   : secret_read(&server->secret, config->node.secret_file, errmsg);
     if (rv != 0) return rv == ERR_FULL ? rv : ERR_CONFIG;
-    buf_init(&server->welcome, WELCOME_MAX);
-    if (welcome_write(&server->welcome, config, &server->secret, errmsg) != 0) return ERR_CONFIG;
 
     rv = open_history(server, errmsg);
     if (rv != 0) return rv;
@@ -387,7 +486,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                            .store = server->event_store,
                                            .version = LIVETEA_VERSION,
                                            .secret = secret_slice(&server->secret, 0),
-                                           .welcome = buf_slice(&server->welcome),
+                                           .welcome = buf_slice(&server->generation->welcome),
                                            .main = &server->mailbox};
     int rv = domain_thread_start(&server->domain, &domain, errmsg);
     if (rv == ERR_DATA) end_damaged(server, errmsg->text);
@@ -409,7 +508,9 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     if (rv != 0) return rv;
 
     rv = search_thread_start(&server->search, server->event_store, config->search.memory, errmsg);
-    if (rv == 0) rv = sign_in_services_start(&server->services, config, errmsg);
+    if (rv == 0) rv = sign_in_services_start(&server->services, errmsg);
+    if (rv == 0) rv = webhooks_start(&server->webhooks, server->event_store, errmsg);
+    if (rv == 0) rv = use_generation(server, errmsg);
     if (rv != 0) return rv;
 
     log_readers(config, &trusted);
@@ -439,12 +540,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     rv = store_thread_start(&server->store, server->event_store, domain_box, errmsg);
     if (rv != 0) return rv;
 
-    if (config->node.hooks_file[0] != '\0') {
-        rv =
-            webhooks_start(&server->webhooks, config->node.hooks_file, server->event_store, errmsg);
-        if (rv != 0) return rv;
-    }
-
+    send_settings(server, NULL);
     struct other_threads others = {.store = store_thread_mailbox(server->store),
                                    .files = files_thread_mailbox(server->files),
                                    .push = push_thread_mailbox(server->push),
@@ -495,6 +591,9 @@ static int start(struct server *server)
     load_zones(server); /* meanwhile */
     uv_run(&server->loop, UV_RUN_DEFAULT);
     if (server->open_rv != 0) return server->open_rv;
+    if (add_generation(server, &server->errmsg) != 0) return ERR_CONFIG;
+    server->config = &server->generation->config;
+    reserves_keep_own(server->config);
     server->phase = RUNNING;
     return start_threads(server, &server->errmsg);
 }
@@ -554,8 +653,7 @@ int serve(const struct config *config)
     event_store_close(server->event_store);
     data_dir_close(&server->dir);
     crypto_forget(&server->secret, sizeof server->secret);
-    crypto_forget(server->welcome.at, server->welcome.len);
-    buf_close(&server->welcome);
+    free_generations(server->generation);
     mem_free(server);
     log_info("stopped", "node=%s", config->node.name);
     return 0;

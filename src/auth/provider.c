@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "client/outgoing.h"
+#include "config/settings.h"
 
 enum {
     TIMEOUT_MS = 5000,       /* of one request */
@@ -204,10 +205,13 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
 /* ---- the way back ---- */
 
 /* The file is read each time, so a new secret needs no restart. */
-static int read_secret(char out[CLIENT_SECRET_MAX], const char *path, struct errmsg *errmsg)
+static int read_secret(char out[CLIENT_SECRET_MAX], const struct config *config,
+                       struct errmsg *errmsg)
 {
-    out[0] = '\0';
-    if (slice_from(path).len == 0) return 0;
+    const char *path = config->accounts.oidc_secret_file;
+    snprintf(out, CLIENT_SECRET_MAX, "%s", config->accounts.oidc_secret);
+    if (path[0] == '\0' || config_source_of(config, "accounts.oidc_secret") == CONFIG_SHARED)
+        return 0;
     FILE *file = fopen(path, "re");
     if (file != NULL && fgets(out, CLIENT_SECRET_MAX, file) == NULL) out[0] = '\0';
     if (file != NULL) (void)fclose(file);
@@ -258,7 +262,7 @@ static int exchange(const struct provider *provider, const struct provider_flow 
     char secret[CLIENT_SECRET_MAX];
     const struct json *methods =
         json_get(provider->metadata, "token_endpoint_auth_methods_supported");
-    int rv = read_secret(secret, provider->config->accounts.oidc_secret_file, errmsg);
+    int rv = read_secret(secret, provider->config, errmsg);
     if (rv != 0) return rv;
     bool is_basic = secret[0] != '\0' &&
                     (methods == NULL || has_text(methods, slice_of("client_secret_basic")));

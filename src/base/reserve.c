@@ -79,6 +79,11 @@ void reserve_keep(struct reserve reserve)
     if (known != NULL) *known = reserve;
 }
 
+void reserve_clear(void)
+{
+    reserves_count = 0;
+}
+
 void reserve_keep_for_history(const char *path, uint64_t bytes)
 {
     reserve_keep(

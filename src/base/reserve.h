@@ -21,6 +21,7 @@ struct reserve {
 uint64_t reserve_disk_of(const char *path);
 /* Registers a disk. If it has a reserve already, the larger one counts. */
 void reserve_keep(struct reserve reserve);
+void reserve_clear(void);
 /* The same for a disk with a history. Its reserve is at least DISK_FREE_LOW. */
 void reserve_keep_for_history(const char *path, uint64_t bytes);
 /* Returns the registered disks one by one, and then NULL. */

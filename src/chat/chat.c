@@ -52,8 +52,23 @@ void chat_explain_length(struct errmsg *out, struct slice text, uint32_t code_po
 
 void chat_init(struct chat *chat, const struct chat_limits *limits)
 {
-    *chat = (struct chat){.limits = *limits};
+    *chat = (struct chat){.number = 0};
     dedup_init(&chat->window, WINDOW_EVENTS);
+    chat_set_limits(chat, limits);
+}
+
+static void close_rates(struct chat *chat)
+{
+    rate_close(&chat->rate);
+    rate_close(&chat->bot_room_rate);
+    rate_close(&chat->bot_rate);
+    rate_close(&chat->account_rate);
+}
+
+void chat_set_limits(struct chat *chat, const struct chat_limits *limits)
+{
+    close_rates(chat);
+    chat->limits = *limits;
     rate_init(&chat->rate, limits->rate, limits->rate_window_ms);
     uint32_t bot_burst = BOT_BURST * limits->rate;
     uint32_t bot_window_ms = BOT_WINDOWS * limits->rate_window_ms;
@@ -80,10 +95,7 @@ void chat_close(struct chat *chat)
         mem_free(removed);
     }
     dedup_close(&chat->window);
-    rate_close(&chat->rate);
-    rate_close(&chat->bot_room_rate);
-    rate_close(&chat->bot_rate);
-    rate_close(&chat->account_rate);
+    close_rates(chat);
     chat_set_bot_list(chat, slice_make(NULL, 0));
     accounts_unref(chat->accounts);
     catalog_unref(chat->catalog);
@@ -208,6 +220,12 @@ static enum chat_rejection judge_state(const struct chat *chat, const struct com
     if (!file_list_is_in_time(command->files, time_of(chat, command))) return CHAT_UPLOAD_GONE;
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
+    if (command->kind == EVENT_SETTINGS_SHARED) {
+        struct slice body = command->text;
+        uint64_t replaced = 0;
+        (void)slice_to_u64(slice_cut(&body, ' '), &replaced);
+        return replaced == chat->last_settings ? CHAT_ACCEPTED : CHAT_BUSY;
+    }
     if (is_deletion_kind(command->kind))
         return deletion_judge(chat, chat_find_room(chat, command->room), command);
     rejection = room_judge(chat, command);
@@ -399,6 +417,10 @@ static void take_up(struct chat *chat, const struct event *event)
     if (changes_accounts(event->kind) && accounts_apply(&chat->accounts, event).needs_wipe)
         chat->last_erasure = event->number;
     if (event->kind == EVENT_ACCOUNTS_ENABLED) chat_update_catalog(chat);
+    if (event->kind == EVENT_SETTINGS_SHARED) {
+        if (chat->last_settings != 0) chat->last_erasure = event->number;
+        chat->last_settings = event->number;
+    }
     if (event->files.len > 0) chat->last_files = event->number;
     if (bot_rooms_may_change(event)) chat->last_naming = event->number;
     chat->number = event->number;

@@ -115,6 +115,7 @@ struct chat {
     uint64_t last_erasure;     /* number of the last event that erased a text; 0 after a start */
     uint64_t last_files;       /* the same for the last event with files */
     uint64_t last_naming;      /* no later event passes bot_rooms_may_change */
+    uint64_t last_settings;    /* number of the last settings_shared, or 0 */
     struct accounts *accounts; /* what the events have made of them; use chat_accounts */
     struct shared *bot_list;   /* of data format 2 (bots.h), or NULL */
     struct accounts *listed_accounts; /* the same bots as a table of accounts */
@@ -132,6 +133,8 @@ struct chat {
 };
 
 void chat_init(struct chat *chat, const struct chat_limits *limits);
+/* Also refills the rate limits. */
+void chat_set_limits(struct chat *chat, const struct chat_limits *limits);
 void chat_close(struct chat *chat);
 
 /* May this command go into the log? If it is CHAT_TOO_FAST, sets wait_ms to the time to wait.

@@ -100,6 +100,14 @@ static enum chat_rejection check_mark(struct slice body)
     return valid_if(membership_mark_read(&mark, body));
 }
 
+/* Nodes of different releases know different settings, so each checks them only when it loads. */
+static enum chat_rejection check_settings(struct slice body)
+{
+    uint64_t replaced;
+    return valid_if(body.len <= CHAT_TEXT_MAX && slice_to_u64(slice_cut(&body, ' '), &replaced) &&
+                    text_valid(body));
+}
+
 /* ---- the table ---- */
 
 const struct event_kind_row event_kinds[EVENT_KINDS] = {

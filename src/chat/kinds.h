@@ -24,10 +24,11 @@
  *   retention_set         a retention time                       0
  *   purge_began           the id of the sender                   0
  *   purge_ended           the number of its purge_began          0
+ *   settings_shared       "NUMBER SETTINGS" (config/shared.h)    0
  *   those about accounts  see account.h                          0
  *
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
- * order and without blanks.
+ * order and without blanks. NUMBER is that of the settings_shared that it replaces, or 0.
  *
  * To add a kind, append a row to the table, and apply the event to its subject in changes.c,
  * room.c, membership.c, account.c or deletions.c. Every node must know the kind, so it belongs to a
@@ -49,7 +50,7 @@ enum kind_subject {
     SUBJECT_ROOM,    /* changes the room's state: room.h */
     SUBJECT_MEMBERS, /* changes who is in the room, or how: membership.h */
     SUBJECT_ACCOUNT, /* changes an account, and has no room: account.h */
-    SUBJECT_CHAT     /* concerns the whole chat, and has no room: deletions.h */
+    SUBJECT_CHAT     /* concerns the whole chat, and has no room */
 };
 
 enum kind_author { /* see permissions.h */
@@ -156,7 +157,9 @@ enum kind_flag {
     X(EVENT_FACTOR_ENDED, "factor_ended", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                   \
     X(EVENT_CODE_USED, "code_used", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                         \
     X(EVENT_PROVIDER_ALLOWED, "provider_allowed", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
-    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)
+    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
+    X(EVENT_SETTINGS_SHARED, "settings_shared", 4, SUBJECT_CHAT, BY_OPERATOR, check_settings,      \
+      KIND_SECRET | KIND_ERASABLE)
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -208,7 +211,7 @@ static inline bool is_management_kind(enum event_kind kind)
 /* Is it part of the conversation? Pages send only these kinds. */
 static inline bool is_conversation_kind(enum event_kind kind)
 {
-    return !is_account_kind(kind) && !is_management_kind(kind) && !is_deletion_kind(kind);
+    return !is_roomless_kind(kind) && !is_management_kind(kind) && !is_deletion_kind(kind);
 }
 
 static inline bool is_published_kind(enum event_kind kind)

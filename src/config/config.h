@@ -11,7 +11,7 @@
  *
  * Loading reports all errors at once: unknown keys, invalid values, and settings that contradict
  * each other. Settings that are left empty get their derived values here. After that the struct
- * does not change.
+ * does not change: a running node gets new shared settings (shared.h) as a new struct.
  */
 #pragma once
 #include <stdio.h>
@@ -31,6 +31,7 @@ enum {
     CONFIG_FILE_PATH_MAX = 1000,
     CONFIG_LIST_MAX = 2040,
     CONFIG_TITLE_MAX = 120,
+    CONFIG_SECRET_MAX = 1023,
     CONFIG_HEADER_MAX = 64,
     CONFIG_CLUSTER_NAME_MAX = 40,
     CONFIG_FILE_BYTES_MAX = 64 * 1024,
@@ -41,6 +42,7 @@ enum {
 enum config_source {
     CONFIG_DEFAULT,
     CONFIG_CLUSTER, /* it came with a join token: welcome.h */
+    CONFIG_SHARED,  /* shared.h */
     CONFIG_FILE,
     CONFIG_ENVIRONMENT,
     CONFIG_OPTION
@@ -48,7 +50,8 @@ enum config_source {
 
 struct config_origin { /* of one setting */
     enum config_source source;
-    int line; /* in the file */
+    int line;     /* in the file */
+    bool is_copy; /* `livetea setup` has written that line, so a shared setting overrides it */
 };
 
 struct config_input { /* lives as long as the process */
@@ -62,7 +65,8 @@ struct config {
         char name[NODE_NAME_MAX + 1];
         char data_dir[CONFIG_PATH_MAX + 1];
         char secret_file[CONFIG_FILE_PATH_MAX + 1];
-        char hooks_file[CONFIG_FILE_PATH_MAX + 1]; /* empty: none */
+        char hooks_file[CONFIG_FILE_PATH_MAX + 1]; /* empty: none; use config_endpoints */
+        char hooks[CHAT_TEXT_MAX];                 /* if it is shared, it replaces that file */
     } node;
     struct {
         char listen[ADDRESS_MAX + 1];
@@ -124,6 +128,7 @@ struct config {
         char oidc_former_issuer[URL_MAX + 1];
         char oidc_client_id[URL_MAX + 1];
         char oidc_secret_file[CONFIG_FILE_PATH_MAX + 1]; /* empty: a public client */
+        char oidc_secret[CONFIG_SECRET_MAX + 1]; /* if it is shared, it replaces that file */
         char oidc_name[CONFIG_TITLE_MAX + 1];
         char oidc_scopes[URL_MAX + 1];        /* separated by blanks */
         char oidc_allow[CONFIG_LIST_MAX + 1]; /* separated by blanks */
@@ -151,6 +156,8 @@ struct config {
     char file[CONFIG_FILE_PATH_MAX + 1]; /* the file that was read; empty: none */
     struct config_input input;
     struct config_origin origins[CONFIG_SETTINGS_MAX]; /* in the order of the table */
+    bool is_ignored[CONFIG_SETTINGS_MAX];    /* the shared value does not fit the other settings */
+    bool is_overridden[CONFIG_SETTINGS_MAX]; /* the node's own value differs from the shared one */
 };
 
 enum { CONFIG_FILES_DIR_SIZE = CONFIG_PATH_MAX + 16 };
@@ -169,6 +176,15 @@ static inline const char *config_files_dir(const struct config *config,
  * Only reads the file and the environment. Main thread, at the start. */
 int config_load(struct config *config, const struct config_input *input, struct buf *errors,
                 struct buf *warnings);
+
+/* Loads the sources of `config` again, with these shared settings in place of the node's copy.
+ * Returns 0, or ERR_CONFIG with the first error. */
+int config_load_again(struct config *now, const struct config *config, struct slice shared,
+                      struct errmsg *errmsg);
+
+struct endpoints;
+/* Reads the outgoing webhooks, which may be none. Returns the same as endpoints_read. */
+int config_endpoints(struct endpoints **out, const struct config *config, struct errmsg *errmsg);
 
 /* Reads only this file, or only the defaults if `path` is NULL. Derives nothing, and checks each
  * value by itself. Returns 0 or ERR_CONFIG. */

@@ -20,6 +20,7 @@ static void add_origin(struct buf *out, const struct config *config, size_t plac
         buf_printf(out, "--%s", name);
         break;
     case CONFIG_CLUSTER: buf_add(out, slice_of("the cluster, by a join token")); break;
+    case CONFIG_SHARED: buf_add(out, slice_of("the cluster, by `livetea config set`")); break;
     case CONFIG_DEFAULT: buf_add(out, slice_of("default")); break;
     }
 }

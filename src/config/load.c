@@ -1,5 +1,5 @@
 /* Loads the settings from four sources in turn: defaults, the file, the environment, options. The
- * last one that has a value wins. */
+ * last one that has a value wins. Shared settings and copies then fill in the rest. */
 #include "config/load.h"
 
 #include <stdio.h>
@@ -13,7 +13,8 @@ enum { REPORT_MAX = 64 * 1024 };
 static void set_defaults(struct load *load)
 {
     for (size_t i = 0; i < settings_count; i++)
-        load_set(load, (int)i, (struct slice){NULL, 0}, (struct config_origin){CONFIG_DEFAULT, 0});
+        load_set(load, (int)i, (struct slice){NULL, 0},
+                 (struct config_origin){.source = CONFIG_DEFAULT});
 }
 
 /* ---- environment and options ---- */
@@ -38,7 +39,8 @@ static void read_environment(struct load *load, char *const *environment)
         if (i == settings_count) {
             buf_printf(load->warnings, "%.*s: no setting has this name\n", (int)key.len, key.at);
         } else if (value.len > 0) {
-            load_set_written(load, (int)i, value, (struct config_origin){CONFIG_ENVIRONMENT, 0});
+            load_set_written(load, (int)i, value,
+                             (struct config_origin){.source = CONFIG_ENVIRONMENT});
         }
     }
 }
@@ -81,7 +83,8 @@ static const char *read_options(struct load *load, const struct config_input *in
         } else if (place == OPTIONS_WORD) {
             buf_printf(load->errors, "unexpected argument '%s'\n", value);
         } else {
-            load_set(load, place, slice_from(value), (struct config_origin){CONFIG_OPTION, 0});
+            load_set(load, place, slice_from(value),
+                     (struct config_origin){.source = CONFIG_OPTION});
         }
     }
 }
@@ -90,7 +93,7 @@ static const char *read_options(struct load *load, const struct config_input *in
 
 static void read_all(struct load *load, const struct config_input *input)
 {
-    *load->config = (struct config){.input = *input};
+    load->config->input = *input;
     set_defaults(load);
     const char *file = read_options(load, input, true);
     if (file == NULL) file = load_variable(input->environment, "LIVETEA_CONFIG");
@@ -99,15 +102,45 @@ static void read_all(struct load *load, const struct config_input *input)
     read_options(load, input, false);
 }
 
+/* Adds the shared settings that caused errors to `is_ignored`, or all if the errors name none.
+ * Returns false if none was in use. */
+static bool ignore_more(const struct load *load, bool is_ignored[CONFIG_SETTINGS_MAX])
+{
+    bool has_found = false;
+    for (int takes_all = 0; takes_all <= 1 && !has_found; takes_all++) {
+        for (size_t i = 0; i < settings_with_secrets; i++) {
+            if (load->config->origins[i].source == CONFIG_SHARED &&
+                (takes_all || load->is_blamed[i]))
+                has_found = is_ignored[i] = true;
+        }
+    }
+    return has_found;
+}
+
+/* A shared setting never keeps a node from starting: it is ignored if it does not fit here. */
+static int load_all(struct config *config, const struct config_input *input, struct slice shared,
+                    struct buf *errors, struct buf *warnings)
+{
+    size_t before = errors->len, warned = warnings->len;
+    bool is_ignored[CONFIG_SETTINGS_MAX] = {false};
+    for (;;) {
+        struct load load = {
+            .config = config, .errors = errors, .warnings = warnings, .shared = shared, .last = -1};
+        *config = (struct config){.file = ""};
+        memcpy(config->is_ignored, is_ignored, sizeof is_ignored);
+        read_all(&load, input);
+        load_complete(&load, errors->len > before);
+        if (errors->len == before && !errors->overflowed) return 0;
+        if (!ignore_more(&load, is_ignored)) return ERR_CONFIG;
+        buf_truncate(errors, before);
+        buf_truncate(warnings, warned);
+    }
+}
+
 int config_load(struct config *config, const struct config_input *input, struct buf *errors,
                 struct buf *warnings)
 {
-    size_t before = errors->len;
-    struct load load = {.config = config, .errors = errors, .warnings = warnings, .last = -1};
-    read_all(&load, input);
-
-    load_complete(&load, errors->len > before);
-    return errors->len > before || errors->overflowed ? ERR_CONFIG : 0;
+    return load_all(config, input, (struct slice){NULL, 0}, errors, warnings);
 }
 
 int config_read(struct config *config, const char *path, struct buf *errors)
@@ -132,6 +165,7 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
     LOCAL_BUF(errors, REPORT_MAX);
     LOCAL_BUF(warnings, REPORT_MAX);
     struct load load = {.config = config, .errors = &errors, .warnings = &warnings, .last = -1};
+    load.shared = slice_of(""); /* they name no file */
     read_all(&load, input);
     load_derive_paths(&load, false);
     int rv = errors.len > 0 ? ERR_CONFIG : 0;
@@ -143,17 +177,21 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
     return rv;
 }
 
+int config_load_again(struct config *now, const struct config *config, struct slice shared,
+                      struct errmsg *errmsg)
+{
+    LOCAL_BUF(errors, REPORT_MAX);
+    LOCAL_BUF(warnings, REPORT_MAX);
+    int rv = load_all(now, &config->input, shared, &errors, &warnings);
+    if (rv != 0) set_first_error(errmsg, &errors);
+    return rv;
+}
+
 int config_log_level_now(const struct config *config, int *level, struct errmsg *errmsg)
 {
     struct config *now = mem_new(sizeof *now);
-    LOCAL_BUF(errors, REPORT_MAX);
-    LOCAL_BUF(warnings, REPORT_MAX);
-    int rv = config_load(now, &config->input, &errors, &warnings);
-    if (rv != 0) {
-        set_first_error(errmsg, &errors);
-    } else {
-        *level = now->log.level;
-    }
+    int rv = config_load_again(now, config, (struct slice){NULL, 0}, errmsg);
+    if (rv == 0) *level = now->log.level;
     mem_free(now);
     return rv;
 }

@@ -14,15 +14,20 @@ enum { SECTIONS_MAX = 16 };
 struct load {
     struct config *config;
     struct buf *errors, *warnings;
+    struct slice shared;                 /* the shared settings; at NULL: those in the copy */
+    bool is_blamed[CONFIG_SETTINGS_MAX]; /* an error names this setting */
     /* while reading the file: */
-    const char *text; /* what is left to read, NUL-terminated */
-    int line;         /* of the piece that inih got last */
-    bool is_more;     /* that piece continues a value: it is indented, or part of a long line */
-    bool is_rest;     /* that piece is part of a long line, but not its start */
-    bool in_middle;   /* the next piece will be such a part */
-    bool has_key;     /* since the last [section] */
-    int last;         /* index of the setting being read; -1 = none */
-    struct buf value; /* its value so far */
+    bool is_from_setup; /* `livetea setup` has written it, and nobody has edited it */
+    int copied_line;    /* setup has marked this line as a copy */
+    bool is_copy;       /* of the setting being read, as in struct config_origin */
+    const char *text;   /* what is left to read, NUL-terminated */
+    int line;           /* of the piece that inih got last */
+    bool is_more;       /* that piece continues a value: it is indented, or part of a long line */
+    bool is_rest;       /* that piece is part of a long line, but not its start */
+    bool in_middle;     /* the next piece will be such a part */
+    bool has_key;       /* since the last [section] */
+    int last;           /* index of the setting being read; -1 = none */
+    struct buf value;   /* its value so far */
     int value_line;
     char unknown[SECTIONS_MAX][SETTING_NAME_MAX]; /* sections already reported */
     size_t unknown_count;
@@ -40,6 +45,11 @@ void load_set_written(struct load *load, int place, struct slice value,
                       struct config_origin origin);
 /* The value of an environment variable, or NULL if it is missing or empty. */
 const char *load_variable(char *const *environment, const char *name);
+
+/* Sets the shared values, except those that config->is_ignored lists or the node has itself. */
+void load_shared(struct load *load);
+/* The checks of settings that can be shared. */
+void load_check_shared(struct load *load);
 
 /* Reads the configuration file. It may be missing unless `is_wanted`. */
 void load_file(struct load *load, const char *path, bool is_wanted);

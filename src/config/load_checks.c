@@ -98,7 +98,7 @@ static void derive_joined(struct load *load)
     for (struct slice lines = buf_slice(&text), value; lines.len > 0;) {
         int place = welcome_next_setting(&lines, &value);
         if (place >= 0 && config->origins[place].source == CONFIG_DEFAULT)
-            load_set(load, place, value, (struct config_origin){CONFIG_CLUSTER, 0});
+            load_set(load, place, value, (struct config_origin){.source = CONFIG_CLUSTER});
     }
     derive_joined_file(config->node.hooks_file, config, WELCOME_HOOKS);
     derive_joined_file(config->accounts.oidc_secret_file, config, WELCOME_OIDC);
@@ -121,6 +121,7 @@ void load_derive_paths(struct load *load, bool is_starting)
         if (problem != NULL) buf_printf(load->errors, "STATE_DIRECTORY: %s\n", problem);
     }
     derive_joined(load);
+    load_shared(load);
     derive_secret(load, credentials, is_starting && is_lone(config));
     derive_copy(config->node.hooks_file, credentials, "hooks");
     derive_copy(config->accounts.oidc_secret_file, credentials, "oidc-secret");
@@ -223,16 +224,25 @@ static void check_secret(struct load *load)
                    : "");
 }
 
+int config_endpoints(struct endpoints **out, const struct config *config, struct errmsg *errmsg)
+{
+    const char *path = config->node.hooks_file;
+    if (path[0] != '\0' && config_source_of(config, "node.hooks") != CONFIG_SHARED)
+        return endpoints_read(out, path, errmsg);
+    return endpoints_parse(out, slice_from(config->node.hooks), "node.hooks", errmsg);
+}
+
 static void check_webhooks(struct load *load)
 {
-    struct endpoints *endpoints;
+    struct endpoints *endpoints = NULL;
     struct errmsg errmsg;
-    const char *path = load->config->node.hooks_file;
-    if (path[0] == '\0') return;
-    if (endpoints_read(&endpoints, path, &errmsg) == 0)
-        endpoints_free(endpoints);
-    else
-        buf_printf(load->errors, "[node] hooks_file: %s\n", errmsg.text);
+    int place = settings_named(slice_of("node.hooks"));
+    bool is_shared = load->config->origins[place].source == CONFIG_SHARED;
+    if (config_endpoints(&endpoints, load->config, &errmsg) != 0) {
+        buf_printf(load->errors, "%s%s\n", is_shared ? "" : "[node] hooks_file: ", errmsg.text);
+        load->is_blamed[place] = true;
+    }
+    endpoints_free(endpoints);
 }
 
 static void check_cluster(struct load *load)
@@ -336,6 +346,15 @@ static void check_ports(struct load *load)
         load_report(load, "cluster", "listen", "the same as an address of [http]");
 }
 
+void load_check_shared(struct load *load)
+{
+    check_cluster(load);
+    check_login(load);
+    check_provider(load);
+    check_webhooks(load);
+    check_timezone(load);
+}
+
 void load_complete(struct load *load, bool has_errors)
 {
     size_t before = load->errors->len;
@@ -346,12 +365,8 @@ void load_complete(struct load *load, bool has_errors)
     /* After invalid values, these checks would only report consequences. */
     if (has_errors || load->errors->len > before) return;
     derive_cluster(load);
-    check_cluster(load);
-    check_login(load);
-    check_provider(load);
+    load_check_shared(load);
     check_secret(load);
-    check_webhooks(load);
     check_zones(load);
-    check_timezone(load);
     if (load->errors->len == before) check_ports(load);
 }

@@ -6,10 +6,12 @@
  */
 #include <assert.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 #include <ini.h>
 
+#include "base/crypto.h"
 #include "base/encoding.h"
 #include "base/file.h"
 #include "base/options.h"
@@ -35,7 +37,7 @@ static void finish_value(struct load *load)
     if (load->last >= 0 && settings[load->last].is_list) blank_quotes(value->at, value->len);
     if (load->last >= 0)
         load_set_written(load, load->last, buf_slice(value),
-                         (struct config_origin){CONFIG_FILE, load->value_line});
+                         (struct config_origin){CONFIG_FILE, load->value_line, load->is_copy});
     load->last = -1;
     buf_reset(value);
 }
@@ -120,6 +122,7 @@ static int on_key(void *user, const char *section, const char *key, const char *
     } else {
         load->last = place;
         load->value_line = load->line;
+        load->is_copy = load->is_from_setup || load->copied_line == load->line;
         buf_add(&load->value, slice_from(value));
     }
     return 1;
@@ -156,6 +159,8 @@ static void begin_line(struct load *load, struct slice line)
     struct slice text = slice_trim(line);
     bool is_indented = text.at != line.at;
     load->line++;
+    if (slice_is(text, "# Copied from the cluster. A shared setting overrides it."))
+        load->copied_line = load->line + 1;
     load->is_more = is_indented && !is_blank_or_comment(line) && load->has_key;
     if (load->is_more) return;
     if (is_skipped(line)) {
@@ -163,6 +168,16 @@ static void begin_line(struct load *load, struct slice line)
                    load->line);
     }
     if (text.len > 0 && text.at[0] == '[') load->has_key = false;
+}
+
+/* inih would ignore text after "[section]". Cuts it off, and returns it. */
+static struct slice cut_after_section(struct slice *line)
+{
+    struct slice rest = slice_trim(slice_skip(*line, slice_find(*line, ']') + 1));
+    if (!slice_starts(slice_trim(*line), slice_of("[")) || is_blank_or_comment(rest))
+        return slice_of("");
+    line->len = slice_find(*line, ']') + 1;
+    return rest;
 }
 
 /* Like fgets: returns the next line, or the next piece of a long one, with a newline. */
@@ -180,6 +195,12 @@ static char *read_line(char *out, int size, void *user)
         load->is_more = load->has_key;
     } else {
         begin_line(load, line);
+    }
+
+    struct slice rest = load->is_more ? slice_of("") : cut_after_section(&line);
+    if (rest.len > 0) {
+        next = rest.at; /* as if it were a line of its own, with the same number */
+        load->line--;
     }
 
     size_t taken = line.len;
@@ -206,8 +227,7 @@ static void hide_semicolons(char *text)
 {
     for (char *end = text; *end != '\0'; text = end + 1) {
         end = text + strcspn(text, "\n");
-        char *value = text + strcspn(text, "[=:\n");
-        if (*value == '[') continue; /* a section */
+        char *value = text + strcspn(text, "=:\n");
         if (value < end) value += 1 + strspn(value + 1, " \t");
         char *close = setting_is_quote(*value) ? strchr(value + 1, *value) : NULL;
         for (; close != NULL && close < end && value < close; value++) {
@@ -238,9 +258,20 @@ static int check_text(const char *path, struct slice text, struct errmsg *errmsg
     return 0;
 }
 
+/* Does the first line have the checksum of the rest, as `livetea setup` writes it? */
+static bool is_from_setup(struct slice text)
+{
+    char wanted[80];
+    struct slice first = slice_cut(&text, '\n');
+    snprintf(wanted, sizeof wanted, "# Written by `livetea setup`, checksum %016" PRIx64 ".",
+             hash_fnv1a(text));
+    return slice_is(first, wanted);
+}
+
 static void parse_file(struct load *load, char *text)
 {
     struct slice whole = slice_make(text, strlen(text));
+    load->is_from_setup = is_from_setup(whole);
     hide_semicolons(text);
     load->text = text + (whole.len - encoding_skip_mark(whole).len);
     load->last = -1;

@@ -6,7 +6,7 @@
 #include "config/load.h"
 #include "config/welcome.h"
 
-enum { SHOWN_MAX = 200 };
+enum { SHOWN_MAX = 200, FEW_BYTES = 10000 };
 
 /* ---- reporting problems ---- */
 
@@ -32,10 +32,19 @@ void load_add_place(struct buf *out, const struct config *config, const struct s
         buf_printf(out, "%s/" JOINED_DIR "/settings: [%s] %s = ", config->node.data_dir,
                    setting->section, setting->key);
         break;
+    case CONFIG_SHARED: buf_printf(out, "%s.%s = ", setting->section, setting->key); break;
     case CONFIG_DEFAULT: buf_printf(out, "[%s] %s = ", setting->section, setting->key); break;
     }
-    text_add_plain(out, slice_first(value, SHOWN_MAX));
+    bool is_secret = (size_t)(setting - settings) >= settings_count;
+    text_add_plain(out, is_secret ? slice_of("(secret)") : slice_first(value, SHOWN_MAX));
     buf_add(out, slice_of(": "));
+}
+
+static void report(struct load *load, int place, struct slice value, const char *problem)
+{
+    load->is_blamed[place] = true;
+    load_add_place(load->errors, load->config, &settings[place], value);
+    buf_printf(load->errors, "%s\n", problem);
 }
 
 void load_report(struct load *load, const char *section, const char *key, const char *problem)
@@ -44,8 +53,7 @@ void load_report(struct load *load, const char *section, const char *key, const 
     assert(place >= 0);
     LOCAL_BUF(value, 2 * (size_t)CONFIG_LIST_MAX);
     setting_show(&value, load->config, &settings[place]);
-    load_add_place(load->errors, load->config, &settings[place], buf_slice(&value));
-    buf_printf(load->errors, "%s\n", problem);
+    report(load, place, buf_slice(&value), problem);
 }
 
 /* ---- one value ---- */
@@ -55,9 +63,14 @@ void load_set(struct load *load, int place, struct slice value, struct config_or
     const struct setting *setting = &settings[place];
     load->config->origins[place] = origin;
     const char *problem = setting_set(load->config, setting, value);
-    if (problem == NULL) return;
-    load_add_place(load->errors, load->config, setting, value);
-    buf_printf(load->errors, "%s\n", problem);
+    uint64_t bytes;
+    if (problem != NULL) {
+        report(load, place, value, problem);
+    } else if (setting->kind == SETTING_SIZE && slice_to_u64(value, &bytes) && bytes > 0 &&
+               bytes < FEW_BYTES) {
+        load_add_place(load->warnings, load->config, setting, value);
+        buf_add(load->warnings, slice_of("this means bytes. Add a unit, such as MiB\n"));
+    }
 }
 
 /* Does the value contain a '#' that looks like a comment? inih knows only ';' after a value, so the
@@ -101,8 +114,7 @@ void load_set_written(struct load *load, int place, struct slice value, struct c
         return;
     }
     load->config->origins[place] = origin;
-    load_add_place(load->errors, load->config, setting, value);
-    buf_printf(load->errors, "%s\n", problem);
+    report(load, place, value, problem);
 }
 
 const char *load_variable(char *const *environment, const char *name)

@@ -22,6 +22,7 @@ static void keep(const struct config *config, const char *data_dir)
 
 void reserves_keep_own(const struct config *config)
 {
+    reserve_clear();
     keep(config, config->node.data_dir);
 }
 

@@ -4,9 +4,9 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <strings.h>
 
 #include "base/ascii.h"
-#include "base/duration.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "config/secret.h"
@@ -15,34 +15,68 @@
 
 enum { OFFSET_MAX = 14 * 60 }; /* minutes; no time zone is further from UTC */
 
-struct unit {
+struct unit { /* tables of them end with the factor 1 */
     const char *word;
     uint64_t factor;
+    const char *typed; /* all that people may write, in lower case */
 };
 
-static const struct unit duration_units[] = {{"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}};
-static const struct unit size_units[] = {
-    {"TiB", 1ull << 40}, {"GiB", 1ull << 30}, {"MiB", 1ull << 20}, {"KiB", 1ull << 10}, {"B", 1}};
+static const struct unit duration_units[] = {{"h", 3600000, "h hr hrs hour hours"},
+                                             {"m", 60000, "m min mins minute minutes"},
+                                             {"s", 1000, "s sec secs second seconds"},
+                                             {"ms", 1, "ms msec millisecond milliseconds"}};
+static const struct unit size_units[] = {{"TiB", 1ull << 40, "t ti tb tib"},
+                                         {"GiB", 1ull << 30, "g gi gb gib"},
+                                         {"MiB", 1ull << 20, "m mi mb mib"},
+                                         {"KiB", 1ull << 10, "k ki kb kib"},
+                                         {"B", 1, "b byte bytes"}};
+
+static struct slice take_while(struct slice *rest, int (*is_wanted)(int))
+{
+    size_t len = 0;
+    while (len < rest->len && is_wanted((unsigned char)rest->at[len]))
+        len++;
+    struct slice taken = slice_first(*rest, len);
+    *rest = slice_skip(*rest, len);
+    return taken;
+}
+
+/* Takes a number and its unit. Three decimals are too many, because 1.000 may mean a thousand. */
+static bool take_measure(struct slice *rest, const struct unit *units, uint64_t *value)
+{
+    uint64_t whole, hundredths = 0;
+    if (!slice_to_u64(take_while(rest, isdigit), &whole)) return false;
+    if (slice_take(rest, ".")) {
+        struct slice decimals = take_while(rest, isdigit);
+        if (decimals.len > 2 || !slice_to_u64(decimals, &hundredths)) return false;
+        if (decimals.len == 1) hundredths *= 10;
+    }
+    if (!slice_take(rest, "\xc2\xa0")) (void)take_while(rest, isblank);
+    for (struct slice word = take_while(rest, isalpha);; units++) {
+        for (struct slice typed = slice_from(units->typed); typed.len > 0;) {
+            struct slice one = slice_cut(&typed, ' ');
+            if (one.len == word.len && strncasecmp(one.at, word.at, one.len) == 0)
+                return !__builtin_mul_overflow(whole, units->factor, value) &&
+                       !__builtin_add_overflow(*value, hundredths * units->factor / 100, value);
+        }
+        if (units->factor == 1) return false;
+    }
+}
 
 bool setting_duration(struct slice text, uint64_t *ms)
 {
-    unsigned units = DURATION_MS | DURATION_S | DURATION_M | DURATION_H;
-    return duration_read(ms, text, slice_is(text, "0") ? DURATION_BARE : units);
+    *ms = 0;
+    if (slice_is(text, "0")) return true;
+    for (uint64_t part; take_measure(&text, duration_units, &part); text = slice_trim(text)) {
+        if (__builtin_add_overflow(*ms, part, ms)) return false;
+        if (text.len == 0) return true;
+    }
+    return false;
 }
 
 bool setting_size(struct slice text, uint64_t *bytes)
 {
-    size_t digits = 0;
-    uint64_t number;
-    if (slice_to_u64(text, bytes)) return true;
-    while (digits < text.len && isdigit((unsigned char)text.at[digits]))
-        digits++;
-    if (!slice_to_u64(slice_first(text, digits), &number)) return false;
-    for (size_t i = 0; i < sizeof size_units / sizeof *size_units; i++) {
-        if (slice_is(slice_skip(text, digits), size_units[i].word))
-            return !__builtin_mul_overflow(number, size_units[i].factor, bytes);
-    }
-    return false;
+    return slice_to_u64(text, bytes) || (take_measure(&text, size_units, bytes) && text.len == 0);
 }
 
 static void add_measure(struct buf *out, uint64_t value, const struct unit *units)
@@ -85,13 +119,12 @@ static bool parse_offset(struct slice text, int32_t *minutes)
 
 /* ---- checks ---- */
 
-static bool is_host_name(struct slice host)
+/* Has it only letters, digits and these signs? */
+static bool is_word_with(struct slice text, const char *signs)
 {
-    for (size_t i = 0; i < host.len; i++) {
-        unsigned char c = (unsigned char)host.at[i];
-        if (!isalnum(c) && c != '.' && c != '-' && c != '_') return false;
-    }
-    return host.len > 0;
+    for (size_t i = 0; i < text.len; i++)
+        if (!text_is_alnum(text.at[i]) && !ascii_is_one_of(text.at[i], signs)) return false;
+    return text.len > 0;
 }
 
 static bool is_ipv6(struct slice host)
@@ -129,7 +162,7 @@ static bool is_host(struct slice host)
 {
     if (host.len > 2 && host.at[0] == '[' && host.at[host.len - 1] == ']')
         return is_ipv6(slice_make(host.at + 1, host.len - 2));
-    return is_host_name(host);
+    return is_word_with(host, ".-_");
 }
 
 const char *setting_address_problem(struct slice address)
@@ -160,13 +193,7 @@ static const char *origin_problem(struct slice url)
         "must be http://HOST[:PORT] or https://HOST[:PORT], with nothing "
         "after it";
     struct slice rest = url, host, port;
-    if (slice_starts(rest, slice_of("http://"))) {
-        rest = slice_skip(rest, 7);
-    } else if (slice_starts(rest, slice_of("https://"))) {
-        rest = slice_skip(rest, 8);
-    } else {
-        return shape;
-    }
+    if (!slice_take(&rest, "http://") && !slice_take(&rest, "https://")) return shape;
     if (rest.len > 0 && rest.at[rest.len - 1] == '/') rest.len--;
     if (url.len > URL_MAX) return "longer than 255 bytes";
     if (is_host(rest)) return NULL;
@@ -194,17 +221,13 @@ static const char *inside_problem(struct slice who)
 
 static const char *header_problem(struct slice name)
 {
-    for (size_t i = 0; i < name.len; i++) {
-        unsigned char c = (unsigned char)name.at[i];
-        if (!isalnum(c) && c != '-' && c != '_')
-            return "must be the name of an HTTP header, such as X-Remote-User";
-    }
-    return NULL;
+    return is_word_with(name, "-_") ? NULL
+                                    : "must be the name of an HTTP header, such as X-Remote-User";
 }
 
 static const char *proxies_problem(struct slice list)
 {
-    static char error_message[160]; /* as in set_number */
+    static _Thread_local char error_message[160]; /* as in set_number */
     while (list.len > 0) {
         struct slice entry = slice_cut(&list, ' ');
         if (ip_is_range(entry)) continue;
@@ -229,12 +252,7 @@ static const char *node_name_problem(struct slice name)
 
 static const char *cluster_name_problem(struct slice name)
 {
-    for (size_t i = 0; i < name.len; i++) {
-        unsigned char c = (unsigned char)name.at[i];
-        if (!isalnum(c) && c != '-' && c != '_' && c != '.')
-            return "may contain only letters, digits, '-', '_' and '.'";
-    }
-    return NULL;
+    return is_word_with(name, "-_.") ? NULL : "may contain only letters, digits, '-', '_' and '.'";
 }
 
 static const char *issuer_problem(struct slice url)
@@ -272,23 +290,20 @@ static const char *absolute_problem(struct slice path)
 
 static const char *acme_problem(struct slice url)
 {
-    bool is_plain = slice_starts(url, slice_of("https://"));
-    for (size_t i = 0; is_plain && i < url.len; i++)
-        is_plain = text_is_alnum(url.at[i]) || strchr(":/.-_~%[]", url.at[i]) != NULL;
+    bool is_plain = slice_take(&url, "https://") && is_word_with(url, ":/.-_~%[]");
     return is_plain ? NULL : "must be a URL that begins with https://, without a query";
 }
 
 /* ---- the table ---- */
 
-#define TEXT_AT(field)                                             \
-    .kind = SETTING_TEXT, .place = offsetof(struct config, field), \
+#define AT(type, field)                                      \
+    .kind = (type), .place = offsetof(struct config, field), \
     .size = sizeof(((struct config *)NULL)->field)
-#define COUNT_AT(field, least, most) \
-    .kind = SETTING_COUNT, .place = offsetof(struct config, field), .min = (least), .max = (most)
-#define DURATION_AT(field, least, most) \
-    .kind = SETTING_DURATION, .place = offsetof(struct config, field), .min = (least), .max = (most)
-#define SIZE_AT(field, least, most) \
-    .kind = SETTING_SIZE, .place = offsetof(struct config, field), .min = (least), .max = (most)
+#define TEXT_AT(field)                  AT(SETTING_TEXT, field)
+#define SWITCH_AT(field)                AT(SETTING_SWITCH, field)
+#define COUNT_AT(field, least, most)    AT(SETTING_COUNT, field), .min = (least), .max = (most)
+#define DURATION_AT(field, least, most) AT(SETTING_DURATION, field), .min = (least), .max = (most)
+#define SIZE_AT(field, least, most)     AT(SETTING_SIZE, field), .min = (least), .max = (most)
 
 const struct setting settings[] = {
     {"node", "name", "NAME", TEXT_AT(node.name), .check = node_name_problem,
@@ -310,40 +325,40 @@ const struct setting settings[] = {
     {"http", "admin_listen", "HOST:PORT", TEXT_AT(http.admin_listen),
      .check = setting_address_problem, .derived = "everything on `listen`",
      .help = "If set, /metrics, /status, /api/events and /api/cluster are available only here."},
-    {"http", "admin_token", "BOOL", .kind = SETTING_SWITCH, .fallback = "true",
-     .place = offsetof(struct config, http.admin_token), .is_shared = true,
+    {"http", "admin_token", "BOOL", SWITCH_AT(http.admin_token), .fallback = "true",
+     .sharing = SHARE_AT_START,
      .help = "Accept the administrator's fixed token, which scripts and older releases use. The "
              "`livetea` commands do not need it."},
     {"http", "public_url", "URL", TEXT_AT(http.public_url), .check = origin_problem,
-     .derived = "http:// and `listen`", .is_shared = true,
+     .derived = "http:// and `listen`", .sharing = SHARE_COPY,
      .help = "This node's address for browsers. With https, cookies are Secure."},
-    {"http", "behind_proxy", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, http.behind_proxy), .is_shared = true,
+    {"http", "behind_proxy", "BOOL", SWITCH_AT(http.behind_proxy), .fallback = "false",
+     .sharing = SHARE_COPY,
      .help = "Take the browser's address from the last element of X-Forwarded-For, and do not send "
              "browsers a list of nodes."},
     {"http", "trusted_proxies", "LIST", TEXT_AT(http.trusted_proxies), .check = proxies_problem,
-     .is_list = true, .derived = "none", .is_shared = true,
+     .is_list = true, .derived = "none", .sharing = SHARE_AT_START,
      .help = "With behind_proxy: further proxies in front of yours, such as a CDN's networks: "
              "192.0.2.0/24, 2001:db8::/32. The browser's address is the last one in "
              "X-Forwarded-For that is not listed here. At most 2040 bytes."},
     {"http", "user_header", "NAME", TEXT_AT(http.user_header), .check = header_problem,
-     .derived = "off: people choose their names", .is_shared = true,
+     .derived = "off: people choose their names", .sharing = SHARE_AT_START,
      .help = "The header in which a proxy with a login names the person, such as X-Remote-User. "
              "Needs behind_proxy. Must be the same on all nodes."},
     {"http", "user_header_from", "LIST", TEXT_AT(http.user_header_from), .check = proxies_problem,
-     .is_list = true, .derived = "127.0.0.1 and ::1", .is_shared = true,
+     .is_list = true, .derived = "127.0.0.1 and ::1", .sharing = SHARE_AT_START,
      .help = "The proxies that may set user_header: addresses such as 10.0.0.5, 10.1.0.0/16. From "
              "others, the header is ignored."},
-    {"http", "user_header_encoded", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, http.user_header_encoded), .is_shared = true,
+    {"http", "user_header_encoded", "BOOL", SWITCH_AT(http.user_header_encoded),
+     .fallback = "false", .sharing = SHARE_AT_START,
      .help = "The proxy percent-encodes the name in user_header, also a % as %25. The proxies' "
              "files in deploy/ do not."},
     {"http", "user_recheck", "TIME", DURATION_AT(http.user_recheck_ms, 1000, 24 * 3600 * 1000),
-     .fallback = "1h", .is_shared = true,
+     .fallback = "1h", .sharing = SHARE_AT_START,
      .help = "With behind_proxy: how long an open page may stay connected before it has to pass "
              "the proxy's login again. It does so by itself."},
     {"http", "allowed_origins", "URLS", TEXT_AT(http.allowed_origins), .check = origins_problem,
-     .is_list = true, .derived = "the public URLs of all members", .is_shared = true,
+     .is_list = true, .derived = "the public URLs of all members", .sharing = SHARE_AT_START,
      .help = "Other URLs of this node. Browsers may open pages there and connect from them, and "
              "administrators may use them in commands."},
     {"http", "max_connections", "N", COUNT_AT(http.max_connections, 1, 1000000),
@@ -351,7 +366,7 @@ const struct setting settings[] = {
      .help = "When exceeded, the connection idle longest is closed. If none is idle, new ones get "
              "503. Limited by the number of file descriptors, less a reserve."},
     {"http", "max_per_address", "N", COUNT_AT(http.max_per_address, 0, 1000000), .fallback = "200",
-     .is_shared = true,
+     .sharing = SHARE_AT_START,
      .help = "WebSockets from one address on each thread. Twice as many connections are allowed. "
              "Those of a signed-in browser count for its account instead, which may have twice as "
              "many. 0 = no limit."},
@@ -364,12 +379,12 @@ const struct setting settings[] = {
      .derived = "one fewer than there are processors, 1 to 16",
      .help = "Threads that serve browsers."},
     {"http", "inside", "WHO", TEXT_AT(http.inside), .check = inside_problem, .is_list = true,
-     .derived = "private, but open if release 0.1.0 made data_dir", .is_shared = true,
+     .derived = "private, but open if release 0.1.0 made data_dir", .sharing = SHARE_AT_START,
      .help = "Who may read /metrics, /api/events and all of /status, besides this machine and "
              "administrators: private (nobody), open (everybody), or a list of addresses such as "
              "10.0.0.5, 10.1.0.0/16."},
     {"cluster", "name", "NAME", TEXT_AT(cluster.name), .check = cluster_name_problem,
-     .fallback = "livetea", .is_shared = true,
+     .fallback = "livetea", .sharing = SHARE_COPY,
      .help = "Nodes with another cluster name cannot connect."},
     {"cluster", "listen", "HOST:PORT", TEXT_AT(cluster.listen), .check = setting_address_problem,
      .derived = "127.0.0.1:7000; with peers, this node's own address among them",
@@ -391,95 +406,99 @@ const struct setting settings[] = {
      .help = "From `livetea members invite`. This new node gets the secret and the shared settings "
              "with it, and becomes a voter. Used only at the first start."},
     {"cluster", "heartbeat", "TIME", DURATION_AT(cluster.heartbeat_ms, 10, 10000),
-     .fallback = "40ms", .is_shared = true, .help = "How often the leader sends a heartbeat."},
+     .fallback = "40ms", .sharing = SHARE_AT_START,
+     .help = "How often the leader sends a heartbeat."},
     {"cluster", "election_timeout", "TIME", DURATION_AT(cluster.election_timeout_ms, 100, 60000),
-     .fallback = "400ms", .is_shared = true,
+     .fallback = "400ms", .sharing = SHARE_AT_START,
      .help = "The others replace a leader after one to two times this long without a heartbeat. At "
              "least 10 heartbeats. Across data centres, use 1s and a heartbeat of 100ms."},
     {"store", "keep_log", "N", COUNT_AT(store.keep_log, 64, 1000000), .fallback = "8192",
-     .is_shared = true,
+     .sharing = SHARE_AT_START,
      .help =
          "Entries of the raft log between two snapshots. As many are kept after each snapshot. A "
          "node that missed more than those fetches the history instead."},
     {"store", "map_size", "SIZE", SIZE_AT(store.map_size, 64ull << 20, 16ull << 40),
-     .fallback = "64GiB", .is_shared = true,
+     .fallback = "64GiB", .sharing = SHARE_COPY,
      .help = "The largest size of the history. Reserves address space, not disk."},
     {"chat", "message_max", "N", COUNT_AT(chat.message_max, 1, CHAT_TEXT_CODE_POINTS_MAX),
-     .fallback = "4000", .is_shared = true,
+     .fallback = "4000", .sharing = SHARE_AT_ONCE,
      .help = "Characters in one message. Must be the same on all nodes."},
-    {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10", .is_shared = true,
+    {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10",
+     .sharing = SHARE_AT_ONCE,
      .help = "Messages that one sender may send in rate_window; 0 = no limit. A bot may send 100 "
              "times as many at once in each room. Must be the same on all nodes."},
     {"chat", "rate_window", "TIME", DURATION_AT(chat.rate_window_ms, 100, 3600000),
-     .fallback = "10s", .is_shared = true, .help = "The period for rate."},
+     .fallback = "10s", .sharing = SHARE_AT_ONCE, .help = "The period for rate."},
     {"files", "dir", "DIR", TEXT_AT(files.dir), .derived = "files in node.data_dir",
      .help = "Where this node keeps uploaded files. Each node needs a directory of its own."},
     {"files", "max_size", "SIZE", SIZE_AT(files.max_size, 0, FILE_SIZE_MAX), .fallback = "100MiB",
-     .is_shared = true, .help = "The largest file; 0 = nobody can upload files."},
+     .sharing = SHARE_AT_ONCE, .help = "The largest file; 0 = nobody can upload files."},
     {"files", "per_day", "SIZE", SIZE_AT(files.per_day, 0, 16ull << 40), .fallback = "1GiB",
-     .is_shared = true, .help = "How much one person or bot may upload at a node in a day."},
+     .sharing = SHARE_AT_ONCE, .help = "How much one person or bot may upload at a node in a day."},
     {"files", "stranger_per_day", "SIZE", SIZE_AT(files.stranger_per_day, 0, 16ull << 40),
-     .fallback = "20MiB", .is_shared = true,
+     .fallback = "20MiB", .sharing = SHARE_AT_ONCE,
      .help = "The same for all visitors and programs without a token at one IP address, in an "
              "open cluster."},
     {"files", "max_total", "SIZE", SIZE_AT(files.max_total, 0, 1ull << 60), .fallback = "0",
-     .is_shared = true, .help = "Uploads are refused if all files need more; 0 = no limit."},
+     .sharing = SHARE_AT_START,
+     .help = "Uploads are refused if all files need more; 0 = no limit."},
     {"files", "min_free", "SIZE", SIZE_AT(files.min_free, 0, 16ull << 40), .fallback = "2GiB",
-     .is_shared = true,
+     .sharing = SHARE_AT_START,
      .help = "Room that files, backups and exports leave on the node's disks, so that messages "
              "go on. At least 200MiB stay on the disk of data_dir."},
     {"search", "memory", "SIZE", SIZE_AT(search.memory, 0, 1ull << 40), .fallback = "512MiB",
      .help = "The most memory for the filter that makes searches fast; a million events need "
              "32 MB. Older ones are searched without it."},
     {"push", "contact", "URL", TEXT_AT(push.contact), .check = push_contact_problem,
-     .derived = "http.public_url, if that is a public https address", .is_shared = true,
+     .derived = "http.public_url, if that is a public https address", .sharing = SHARE_AT_ONCE,
      .help = "Whom push services can contact about this cluster, such as "
              "mailto:admin@example.com. Without one, no pushes are sent."},
     {"push", "hosts", "LIST", TEXT_AT(push.hosts), .check = push_hosts_problem, .is_list = true,
-     .fallback = PUSH_HOSTS_DEFAULT, .is_shared = true,
+     .fallback = PUSH_HOSTS_DEFAULT, .sharing = SHARE_AT_ONCE,
      .help = "The push services that nodes may contact, or none. A name allows https at public "
              "addresses. An origin such as https://push.example.lan:8443 allows any address."},
     {"push", "delay", "TIME", DURATION_AT(push.delay_ms, 0, 600000), .fallback = "10s",
-     .is_shared = true, .help = "A message is pushed if it is still unread after this time."},
-    {"accounts", "plain_http", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, accounts.plain_http), .is_shared = true,
+     .sharing = SHARE_AT_ONCE,
+     .help = "A message is pushed if it is still unread after this time."},
+    {"accounts", "plain_http", "BOOL", SWITCH_AT(accounts.plain_http), .fallback = "false",
+     .sharing = SHARE_AT_ONCE,
      .help =
          "Accept passwords over plain HTTP from other machines, where the network can read them."},
     {"accounts", "oidc_issuer", "URL", TEXT_AT(accounts.oidc_issuer), .check = issuer_problem,
-     .derived = "none", .is_shared = true,
+     .derived = "none", .sharing = SHARE_AT_ONCE,
      .help = "The OpenID Connect provider at which people can sign in. As redirect URIs, "
              "register each URL at which people open the chat, with the path /-/oidc."},
     {"accounts", "oidc_former_issuer", "URL", TEXT_AT(accounts.oidc_former_issuer),
-     .check = issuer_problem, .derived = "none", .is_shared = true,
+     .check = issuer_problem, .derived = "none", .sharing = SHARE_AT_ONCE,
      .help = "The first oidc_issuer, if the same provider has another URL now. People then keep "
              "their accounts. Leave it set."},
     {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
-     .is_shared = true, .help = "Live Tea's client id at that provider."},
+     .sharing = SHARE_AT_ONCE, .help = "Live Tea's client id at that provider."},
     {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),
      .derived = "none: a public client",
      .help = "The file whose first line is the client's secret. Under systemd, use "
              "/etc/livetea/oidc-secret, which may belong to root."},
     {"accounts", "oidc_name", "TEXT", TEXT_AT(accounts.oidc_name), .is_prose = true,
-     .fallback = "single sign-on", .is_shared = true,
+     .fallback = "single sign-on", .sharing = SHARE_AT_ONCE,
      .help = "What the sign-in page calls the provider."},
     {"accounts", "oidc_scopes", "LIST", TEXT_AT(accounts.oidc_scopes), .is_list = true,
-     .derived = "openid, profile, email", .is_shared = true,
+     .derived = "openid, profile, email", .sharing = SHARE_AT_ONCE,
      .help = "The scopes to request. Some providers need `groups` for oidc_allow."},
     {"accounts", "oidc_allow", "WHO", TEXT_AT(accounts.oidc_allow), .check = allow_problem,
-     .is_list = true, .fallback = "invited", .is_shared = true,
+     .is_list = true, .fallback = "invited", .sharing = SHARE_AT_ONCE,
      .help = "Who may join through the provider: invited, everybody, or besides the invited a list "
              "such as domain:example.com, group:chat."},
-    {"caddy", "acme_url", "URL", TEXT_AT(caddy.acme_url), .check = acme_problem, .is_shared = true,
-     .derived = "none",
+    {"caddy", "acme_url", "URL", TEXT_AT(caddy.acme_url), .check = acme_problem,
+     .sharing = SHARE_COPY, .derived = "none",
      .help = "For `livetea setup`: the ACME directory from which Caddy gets certificates."},
-    {"caddy", "certificate_file", "FILE", TEXT_AT(caddy.certificate_file), .is_shared = true,
+    {"caddy", "certificate_file", "FILE", TEXT_AT(caddy.certificate_file), .sharing = SHARE_COPY,
      .derived = "none",
      .help = "For `livetea setup`: your own certificate with its chain, in place of acme_url. "
              "Caddy gets a copy whenever the file changes."},
-    {"caddy", "key_file", "FILE", TEXT_AT(caddy.key_file), .is_shared = true, .derived = "none",
+    {"caddy", "key_file", "FILE", TEXT_AT(caddy.key_file), .sharing = SHARE_COPY, .derived = "none",
      .help = "The private key for certificate_file."},
-    {"caddy", "machine_names", "BOOL", .kind = SETTING_SWITCH, .fallback = "false",
-     .place = offsetof(struct config, caddy.machine_names), .is_shared = true,
+    {"caddy", "machine_names", "BOOL", SWITCH_AT(caddy.machine_names), .fallback = "false",
+     .sharing = SHARE_COPY,
      .help = "With behind_proxy: each node also has its own DNS name, such as "
              "tea-1.chat.example.com. Open pages move there when their machine fails."},
     {"backup", "dir", "DIR", TEXT_AT(backup.dir), .check = absolute_problem,
@@ -488,25 +507,27 @@ const struct setting settings[] = {
     {"backup", "command", "TEXT", TEXT_AT(backup.command), .is_prose = true, .derived = "none",
      .help = "A shell command that copies them away. Root runs it in that folder, after each "
              "nightly backup."},
-    {"log", "level", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.level),
+    {"log", "level", "WORD", AT(SETTING_CHOICE, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "Read again at SIGHUP."},
-    {"log", "format", "WORD", .kind = SETTING_CHOICE, .place = offsetof(struct config, log.format),
-     .choices = {"auto", "text", "json"}, .fallback = "auto",
-     .help = "auto: text on a terminal or in the journal, otherwise JSON."},
+    {"log", "format", "WORD", AT(SETTING_CHOICE, log.format), .choices = {"auto", "text", "json"},
+     .fallback = "auto", .help = "auto: text on a terminal or in the journal, otherwise JSON."},
     {"log", "file", "FILE", TEXT_AT(log.file), .derived = "standard error",
      .help = "The log file. Opened again at SIGHUP, for logrotate."},
     {"ui", "title", "TEXT", TEXT_AT(ui.title), .is_prose = true, .fallback = "Live Tea",
-     .is_shared = true, .help = "Shown after the title of each page."},
+     .sharing = SHARE_AT_START, .help = "Shown after the title of each page."},
     {"ui", "timezone", "NAME", TEXT_AT(ui.timezone), .derived = "timezone_offset",
-     .is_shared = true,
+     .sharing = SHARE_AT_START,
      .help =
          "Time zone for browsers without JavaScript, such as Europe/Oslo. Others use their own."},
-    {"ui", "timezone_offset", "OFFSET", .kind = SETTING_OFFSET, .fallback = "0",
-     .place = offsetof(struct config, ui.timezone_offset), .is_shared = true,
+    {"ui", "timezone_offset", "OFFSET", AT(SETTING_OFFSET, ui.timezone_offset), .fallback = "0",
+     .sharing = SHARE_AT_START,
      .help = "Used if timezone is empty: minutes east of UTC, or like +02:00, all year."},
+    {"node", "hooks", "TEXT", TEXT_AT(node.hooks), .sharing = SHARE_AT_ONCE},
+    {"accounts", "oidc_secret", "TEXT", TEXT_AT(accounts.oidc_secret), .sharing = SHARE_AT_ONCE},
 };
-const size_t settings_count = sizeof settings / sizeof *settings;
+const size_t settings_with_secrets = sizeof settings / sizeof *settings;
+const size_t settings_count = sizeof settings / sizeof *settings - 2;
 
 static_assert(sizeof settings / sizeof *settings <= CONFIG_SETTINGS_MAX,
               "struct config has room for each origin");
@@ -514,18 +535,29 @@ static_assert((int)LOG_ERROR == 0 && (int)LOG_DEBUG == 3, "matches the choices o
 static_assert((int)LOG_AUTO == 0 && (int)LOG_JSON == 2, "matches the choices of log.format");
 static_assert(CONN_OUT_MAX == 2 << 20, "matches http.send_queue");
 
-int settings_find(struct slice section, struct slice key)
+static int find_among(size_t count, struct slice section, struct slice key)
 {
-    for (size_t i = 0; i < settings_count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (slice_is(section, settings[i].section) && slice_is(key, settings[i].key)) return (int)i;
     }
     return -1;
 }
 
+int settings_find(struct slice section, struct slice key)
+{
+    return find_among(settings_count, section, key);
+}
+
 int settings_named(struct slice name)
 {
     struct slice section = slice_cut(&name, '.');
-    return settings_find(section, name);
+    return find_among(settings_with_secrets, section, name);
+}
+
+const char *setting_name(const struct setting *setting, char out[SETTING_NAME_MAX])
+{
+    snprintf(out, SETTING_NAME_MAX, "%s.%s", setting->section, setting->key);
+    return out;
 }
 
 void setting_option_name(const struct setting *setting, char out[SETTING_NAME_MAX])
@@ -615,8 +647,8 @@ static const char *set_words(void *place, const struct setting *setting, struct 
 
 static const char *set_number(void *place, const struct setting *setting, struct slice text)
 {
-    /* Only one thread sets settings, so the sentence may stay here until the next call. */
-    static char error_message[128];
+    /* The sentence stays here until this thread's next call. */
+    static _Thread_local char error_message[128];
     uint64_t value;
     bool is_size = setting->kind == SETTING_SIZE, is_duration = setting->kind == SETTING_DURATION;
     if (is_duration && !setting_duration(text, &value))
@@ -645,7 +677,7 @@ static const char *set_number(void *place, const struct setting *setting, struct
 
 static const char *set_choice(void *place, const struct setting *setting, struct slice text)
 {
-    static char error_message[128];
+    static _Thread_local char error_message[128];
     int len = snprintf(error_message, sizeof error_message, "must be one of");
     for (int i = 0; i < SETTING_CHOICES_MAX && setting->choices[i] != NULL; i++) {
         if (ascii_is(text, setting->choices[i])) {

@@ -16,6 +16,13 @@ enum setting_kind {
     SETTING_OFFSET    /* int32_t, minutes east of UTC */
 };
 
+enum sharing {
+    SHARE_NEVER,
+    SHARE_COPY,     /* a new node gets it with a join token, like the following ones */
+    SHARE_AT_START, /* `livetea config set` can set it, and a node needs a restart to use it */
+    SHARE_AT_ONCE   /* the same without a restart */
+};
+
 enum { SETTING_CHOICES_MAX = 4, SETTING_NAME_MAX = 64 };
 
 struct setting {
@@ -29,19 +36,23 @@ struct setting {
     size_t place, size;                      /* in struct config */
     uint64_t min, max;                       /* for numbers */
     enum setting_kind kind;
+    enum sharing sharing;
     bool is_list;     /* its parts are separated by commas or blanks, and stored with one blank */
     bool is_verbatim; /* a list that is stored as it is written, for a parser of its own */
-    bool is_shared;   /* a new node gets it with a join token */
     bool is_prose;    /* text for people, which may contain quotes, and '#' after a blank */
 };
 
 extern const struct setting settings[];
-extern const size_t settings_count;
+/* A node has the first `settings_count`. The others are secrets that can only be shared. Each
+ * replaces a file, whose setting has the same name with "_file". */
+extern const size_t settings_count, settings_with_secrets;
 
 /* The setting's index in the table, or -1. */
 int settings_find(struct slice section, struct slice key);
-/* The same for a name such as "node.data_dir". */
+/* The same for a name such as "node.data_dir". Also finds the secrets. */
 int settings_named(struct slice name);
+/* Writes such a name, and returns `out`. */
+const char *setting_name(const struct setting *setting, char out[SETTING_NAME_MAX]);
 
 static inline enum config_source config_source_of(const struct config *config, const char *name)
 {
@@ -66,10 +77,10 @@ const char *setting_set(struct config *config, const struct setting *setting, st
 /* Writes the value as a user would. */
 void setting_show(struct buf *out, const struct config *config, const struct setting *setting);
 
-/* Reads "250ms", "30s", "5m", "1h" or "0". False for anything else. */
+/* Reads "250ms", "30 s", "5 minutes", "1.5h", "1h30m" or "0". False for anything else. */
 bool setting_duration(struct slice text, uint64_t *ms);
 void setting_add_duration(struct buf *out, uint64_t ms);
-/* Reads "64KiB", "1GiB" or "512" (bytes). */
+/* Reads "64KiB", "500M", "1.5 GB" or "512" (bytes). All units are powers of 1024. */
 bool setting_size(struct slice text, uint64_t *bytes);
 void setting_add_size(struct buf *out, uint64_t bytes);
 /* Checks "host:port", "[::1]:port" or ":port". Returns NULL, or a description of the problem. */

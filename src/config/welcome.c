@@ -13,7 +13,8 @@ static void add_settings(struct buf *out, const struct config *config)
 {
     for (size_t i = 0; i < settings_count; i++) {
         const struct setting *setting = &settings[i];
-        if (!setting->is_shared || config->origins[i].source == CONFIG_DEFAULT) continue;
+        if (setting->sharing == SHARE_NEVER || config->origins[i].source == CONFIG_DEFAULT)
+            continue;
         /* Without a proxy, each node has its own URL. */
         if (strcmp(setting->key, "public_url") == 0 && !config->http.behind_proxy) continue;
         buf_printf(out, "%s.%s=", setting->section, setting->key);

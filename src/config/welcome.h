@@ -1,8 +1,9 @@
 /* The welcome: what a new node gets for its join token (cluster/members/node_admit.h).
  *
- * Each part has its length u32 before it. `settings` has a line "section.key=value" for each shared
- * setting that is not at its default. `livetea serve` keeps the secret in its data directory, and
- * the other parts in the folder JOINED_DIR there. The node's own settings override these.
+ * Each part has its length u32 before it. `settings` has a line "section.key=value" for each
+ * setting that is copied and not at its default. `livetea serve` keeps the secret in its data
+ * directory, and the other parts in the folder JOINED_DIR there. The node's own settings override
+ * these, and so do shared ones (shared.h).
  */
 #pragma once
 #include "config/config.h"

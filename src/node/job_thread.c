@@ -21,7 +21,12 @@ static void on_msg(void *owner, struct msg *msg)
     }
     struct job_msg *job = (struct job_msg *)msg;
     if (!atomic_load(&jobs->is_cancelled)) job->run(job->trip.owner);
-    web_thread_return(&job->trip);
+    if (job->trip.thread != NULL) {
+        web_thread_return(&job->trip);
+        return;
+    }
+    mem_free(job->trip.owner);
+    mem_free(job);
 }
 
 int job_thread_start(struct job_thread **out, struct errmsg *errmsg)
@@ -30,6 +35,12 @@ int job_thread_start(struct job_thread **out, struct errmsg *errmsg)
     uv_loop_init(&jobs->loop);
     mailbox_init(&jobs->mailbox, &jobs->loop, on_msg, jobs);
     return loop_start(&jobs->thread, &jobs->loop, LOOP_BACKGROUND, "job", errmsg);
+}
+
+void job_thread_post(struct job_thread *jobs, void (*run)(void *owner), void *owner)
+{
+    struct job_msg job = {.trip = {.msg.kind = MSG_JOB, .owner = owner}, .run = run};
+    mailbox_send(&jobs->mailbox, mem_copy(&job, sizeof job));
 }
 
 void job_thread_cancel(struct job_thread *jobs)

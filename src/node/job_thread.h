@@ -13,6 +13,8 @@ struct job_thread;
 
 /* Returns 0 or ERR_IO. */
 int job_thread_start(struct job_thread **out, struct errmsg *errmsg);
+/* Calls `run` on the job thread, before all later jobs, and frees `owner`. It needs no place. */
+void job_thread_post(struct job_thread *jobs, void (*run)(void *owner), void *owner);
 /* From now on, jobs get their `done` without having run. */
 void job_thread_cancel(struct job_thread *jobs);
 /* Call it after the web threads have ended. */

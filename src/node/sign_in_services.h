@@ -15,12 +15,15 @@ struct sign_in_services {
     struct guesses guesses;
     struct job_thread *passwords;
     struct provider_line lines[PROVIDER_LINES];
-    size_t lines_count; /* 0 without a provider */
+    size_t lines_count; /* 0 until there is a provider */
 };
 
 /* Returns 0 or ERR_IO. After an error the process must end. */
-int sign_in_services_start(struct sign_in_services *services, const struct config *config,
-                           struct errmsg *errmsg);
+int sign_in_services_start(struct sign_in_services *services, struct errmsg *errmsg);
+/* Gives the lines these settings, and starts them with the first provider. Call it before the web
+ * threads get the settings. Returns 0 or ERR_IO. */
+int sign_in_services_follow(struct sign_in_services *services, const struct config *config,
+                            struct errmsg *errmsg);
 /* Call it before the web threads are stopped, and sign_in_services_stop after that. */
 void sign_in_services_cancel(struct sign_in_services *services);
 void sign_in_services_stop(struct sign_in_services *services);

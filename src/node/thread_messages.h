@@ -13,6 +13,7 @@
 #include "push/sender.h"
 #include "store/about.h"
 
+struct config;
 struct web_thread;
 
 enum msg_kind {
@@ -47,6 +48,8 @@ enum msg_kind {
     MSG_RETURNED,     /* any -> web: a struct round_trip with its result */
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
     MSG_DURABLE,      /* store -> domain -> web: a commit has ended, or has found no room */
+    MSG_SHARED,       /* domain -> main: the store has new shared settings */
+    MSG_SETTINGS,     /* main -> domain, web, push: use these settings from now on */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
     MSG_DRAIN,        /* main -> domain: hand leadership over; main -> web: close connections */
     MSG_LOG_STATUS,   /* main -> domain: log the node's status */
@@ -252,6 +255,13 @@ struct push_test_msg { /* MSG_PUSH_TEST */
     struct push_device device;
     enum push_result result;
     struct errmsg problem;
+};
+
+struct settings_msg { /* MSG_SETTINGS; all that it points to lives until the threads have ended */
+    struct msg msg;
+    const struct config *config;
+    struct slice welcome;         /* for new nodes: config/welcome.h */
+    const char *problem, *values; /* as in struct shared_report */
 };
 
 struct report_msg { /* MSG_REPORT */

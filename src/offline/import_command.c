@@ -230,7 +230,7 @@ static int fill(struct import *import, const struct data_options *options)
     const struct chat *chat = fresh_dir_chat(import->dir);
     uint64_t number = chat->number;
     size_t bots = accounts_count_bots(chat->accounts);
-    bool has_accounts = accounts_enabled(chat->accounts);
+    bool has_accounts = accounts_enabled(chat->accounts), has_settings = chat->last_settings != 0;
     LOCAL_BUF(text, 64);
     buf_add_hex(&text, chat->digest.bytes, sizeof chat->digest.bytes);
     rv = data_files_finish(&import->files, import->dir, rv, &import->errmsg);
@@ -250,6 +250,8 @@ static int fill(struct import *import, const struct data_options *options)
                 "livetea bots add NAME\n",
                 bots, bots == 1 ? "bot are" : "bots are");
     }
+    if (has_settings)
+        fprintf(cli->out, "An export has no shared settings. Set them again: livetea config set\n");
     if (has_accounts) {
         fprintf(cli->out, "An export has no passwords. Give each person a link to choose one: "
                           "livetea accounts reset LOGIN\n");

@@ -26,6 +26,7 @@ static bool is_audited_change(const struct projecting *p)
     case EVENT_ACCOUNT_CREATED:
     case EVENT_PUSH_KEY_MADE:
     case EVENT_FACTOR_ENDED:
+    case EVENT_SETTINGS_SHARED:
     case EVENT_PROVIDER_REFUSED: return true;
     default: return event_kinds[event->kind].author == BY_ADMIN;
     }

@@ -449,6 +449,16 @@ int event_reader_deletions(struct event_reader *reader, struct deletions *deleti
                   "its retention time cannot be read");
 }
 
+int event_reader_settings(struct event_reader *reader, uint64_t *number, struct slice *text)
+{
+    struct event event = {.number = 0};
+    int rv = report(reader, settings_number_get(reader->store, reader->txn, number),
+                    "its shared settings cannot be found");
+    if (rv == 0 && *number != 0) rv = event_reader_get(reader, *number, &event, NULL);
+    *text = slice_skip(event.body, slice_find(event.body, ' ') + 1);
+    return rv;
+}
+
 bool event_reader_hides(struct event_reader *reader, const struct event *event)
 {
     return event_is_hidden(reader->store, reader->txn, event);

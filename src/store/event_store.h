@@ -9,7 +9,8 @@
  *   accounts  account id (16 bytes) -> its state (chat/account.h); from data format 3 on
  *   meta      "format", "cluster", "last", "removed" and "overwritten 2" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
- *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C)
+ *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C),
+ *             "settings" (the number of the last settings_shared, then a CRC-32C)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.

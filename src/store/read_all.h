@@ -1,10 +1,9 @@
 /* Reads the event store without asking who may see what.
  *
- * Nothing that is read here may reach a client, except in an operator's backup. So
- * scripts/check-layers.sh lists the files that may include this header: replication, the message
- * cache, the read models, the push thread, deduplication, backups and the offline commands.
- * All others use the checked readers of event_store.h, whose rules for transactions and errors also
- * hold here.
+ * Nothing that is read here may reach a client, except an operator. So scripts/check-layers.sh
+ * lists the files that may include this header: replication, the message cache, the read models,
+ * the push thread, deduplication, shared settings, backups and the offline commands. All others use
+ * the checked readers of event_store.h, whose rules for transactions and errors also hold here.
  */
 #pragma once
 #include "store/event_store.h"
@@ -57,6 +56,9 @@ int event_reader_message(struct event_reader *reader, uint64_t number, struct ev
 int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);
 
 int event_reader_deletions(struct event_reader *reader, struct deletions *deletions);
+/* Finds the last settings_shared, or sets `number` to 0. `text` is empty if there is none, or if it
+ * is erased: after an import, or while the node still lacks a later one. */
+int event_reader_settings(struct event_reader *reader, uint64_t *number, struct slice *text);
 /* Has a cut deleted this event's body? event_reader_get, _back and _rows may still return it. */
 bool event_reader_hides(struct event_reader *reader, const struct event *event);
 

@@ -508,6 +508,31 @@ int accounts_table_read(MDB_txn *txn, struct accounts **accounts)
     return rv == MDB_NOTFOUND ? 0 : code_of(rv);
 }
 
+/* ---- shared settings ---- */
+
+int settings_number_get(const struct event_store *store, MDB_txn *txn, uint64_t *number)
+{
+    const char *value = NULL;
+    int rv = meta_get(store, txn, "settings", 8 + 4, &value);
+    *number = value == NULL ? 0 : little_load(value, 8);
+    if (value == NULL) return rv == ERR_NOT_FOUND ? 0 : ERR_DATA;
+    return little_load_u32(value + 8) == crc32c(slice_make(value, 8)) ? 0 : ERR_DATA;
+}
+
+/* During a rebuild, the stored number may be that of a later event, or be damaged. */
+static int put_settings(struct rows *rows, const struct event_store *store, MDB_txn *txn,
+                        uint64_t number)
+{
+    char value[8 + 4];
+    uint64_t old;
+    bool replaces = settings_number_get(store, txn, &old) == 0 && old != 0 && old < number;
+    int rv = replaces ? erase(store, txn, old) : 0;
+    if (replaces && number > rows->last_erasure) rows->last_erasure = number;
+    little_store(value, number, 8);
+    little_store(value + 8, crc32c(slice_make(value, 8)), 4);
+    return rv != 0 ? rv : meta_put(store, txn, "settings", value, sizeof value);
+}
+
 /* ---- all rows ---- */
 
 static int put_change(struct rows *rows, const struct event_store *store, MDB_txn *txn,
@@ -516,6 +541,8 @@ static int put_change(struct rows *rows, const struct event_store *store, MDB_tx
     int rv = put_thread_change(store, txn, &change->event);
     if (rv != 0 || is_message(&change->event)) return rv;
     if (is_change(&change->event)) return put_message_change(store, txn, &change->event);
+    if (change->event.kind == EVENT_SETTINGS_SHARED)
+        return put_settings(rows, store, txn, change->event.number);
     rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;
     if (rv != 0) return rv;
     return changes_accounts(change->event.kind) ? put_account(rows, store, txn, &change->event)

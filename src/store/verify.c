@@ -309,12 +309,16 @@ static int check_accounts(struct verify *verify)
     return is_same ? 0 : bad_row(verify, 0, "does not follow from the events");
 }
 
-static int check_deletions(struct verify *verify, const struct deletions *stored)
+static int check_meta(struct verify *verify, const struct deletions *stored)
 {
     char wanted[DELETIONS_SIZE], found[DELETIONS_SIZE];
     deletions_encode(wanted, &verify->walk.chat->deletions);
     deletions_encode(found, stored);
     verify->name = "meta";
+    uint64_t number;
+    if (settings_number_get(verify->walk.store, verify->walk.txn, &number) != 0 ||
+        number != verify->walk.chat->last_settings)
+        return bad_row(verify, 0, "does not name the last shared settings");
     return memcmp(wanted, found, sizeof found) == 0
                ? 0
                : bad_row(verify, 0, "has a retention time or purges that no event has set");
@@ -341,7 +345,7 @@ int event_store_verify(struct event_store *store, event_store_progress_fn on_pro
     if (deletions_get(store, verify.walk.txn, &deletions) != 0) deletions.last_cut = UINT64_MAX;
     verify.is_wiped = deletions.last_cut != 0 && deletions.last_cut <= store->marks.wiped;
     rv = event_walk(&verify.walk, errmsg);
-    if (rv == 0) rv = check_deletions(&verify, &deletions);
+    if (rv == 0) rv = check_meta(&verify, &deletions);
     if (rv == 0) rv = check_rows(&verify, store->streams, "streams");
     if (rv == 0) rv = check_rows(&verify, store->commands, "commands");
     if (rv == 0) rv = check_rooms(&verify);

@@ -41,9 +41,10 @@ struct webhooks {
     bool is_leader, is_stopping;
     uint64_t stored;
     struct accounts *accounts;
+    struct endpoints *wanted; /* will replace `all`; NULL = nothing has changed */
 
-    size_t count;
-    struct delivery all[];
+    size_t count; /* only the thread changes these two, under the mutex */
+    struct delivery *all;
 };
 
 /* ---- cursors; the caller holds the mutex ---- */
@@ -193,7 +194,8 @@ static bool take_turn(struct delivery *delivery)
     struct webhooks *webhooks = delivery->webhooks;
     pthread_mutex_lock(&webhooks->mutex);
     if (webhooks->is_leader && delivery->next == 0) begin_new(delivery);
-    bool is_due = webhooks->is_leader && has_backlog(delivery) && clock_ms() >= delivery->retry_ms;
+    bool is_due = webhooks->is_leader && webhooks->wanted == NULL && has_backlog(delivery) &&
+                  clock_ms() >= delivery->retry_ms;
     uint64_t from = delivery->next;
     pthread_mutex_unlock(&webhooks->mutex);
     if (!is_due || delivery->sending != 0 || event_reader_begin(webhooks->reader, NULL) != 0)
@@ -219,18 +221,45 @@ static bool take_turn(struct delivery *delivery)
     return scan.next > from;
 }
 
-static bool is_stopping(struct webhooks *webhooks)
+static void free_deliveries(struct webhooks *webhooks)
+{
+    if (webhooks->count > 0) crypto_forget(webhooks->all, webhooks->count * sizeof *webhooks->all);
+    mem_free(webhooks->all);
+}
+
+/* The caller holds the mutex. A response points to its delivery, so all must have come. */
+static void take_wanted(struct webhooks *webhooks)
+{
+    struct endpoints *wanted = webhooks->wanted;
+    for (size_t i = 0; i < webhooks->count; i++)
+        if (webhooks->all[i].sending != 0) return;
+    struct delivery *all = mem_new_array(wanted->count + 1, sizeof *all);
+    for (size_t i = 0; i < wanted->count; i++) {
+        all[i] = (struct delivery){.webhooks = webhooks, .endpoint = wanted->all[i]};
+        for (size_t k = 0; k < webhooks->count; k++)
+            if (strcmp(webhooks->all[k].endpoint.name, wanted->all[i].name) == 0)
+                advance(&all[i], webhooks->all[k].next);
+    }
+    free_deliveries(webhooks);
+    webhooks->all = all;
+    webhooks->count = wanted->count;
+    webhooks->wanted = NULL;
+    endpoints_free(wanted);
+}
+
+static bool goes_on(struct webhooks *webhooks)
 {
     pthread_mutex_lock(&webhooks->mutex);
-    bool result = webhooks->is_stopping;
+    if (webhooks->wanted != NULL) take_wanted(webhooks);
+    bool is_stopping = webhooks->is_stopping;
     pthread_mutex_unlock(&webhooks->mutex);
-    return result;
+    return !is_stopping;
 }
 
 static void *run(void *argument)
 {
     struct webhooks *webhooks = argument;
-    while (!is_stopping(webhooks)) {
+    while (goes_on(webhooks)) {
         bool has_more = false;
         for (size_t i = 0; i < webhooks->count; i++)
             has_more |= take_turn(&webhooks->all[i]);
@@ -245,25 +274,16 @@ static void webhooks_free(struct webhooks *webhooks)
     if (webhooks->reader != NULL) event_reader_close(webhooks->reader);
     accounts_unref(webhooks->accounts);
     pthread_mutex_destroy(&webhooks->mutex);
-    crypto_forget(webhooks->all, webhooks->count * sizeof *webhooks->all);
+    endpoints_free(webhooks->wanted);
+    free_deliveries(webhooks);
     mem_free(webhooks);
 }
 
-int webhooks_start(struct webhooks **out, const char *path, struct event_store *store,
-                   struct errmsg *errmsg)
+int webhooks_start(struct webhooks **out, struct event_store *store, struct errmsg *errmsg)
 {
-    struct endpoints *endpoints;
-    int rv = endpoints_read(&endpoints, path, errmsg);
-    if (rv != 0) return rv;
-    struct webhooks *webhooks =
-        mem_new(sizeof *webhooks + endpoints->count * sizeof *webhooks->all);
+    struct webhooks *webhooks = mem_new(sizeof *webhooks);
     pthread_mutex_init(&webhooks->mutex, NULL);
-    webhooks->count = endpoints->count;
-    for (size_t i = 0; i < webhooks->count; i++)
-        webhooks->all[i] = (struct delivery){.webhooks = webhooks, .endpoint = endpoints->all[i]};
-    endpoints_free(endpoints);
-
-    rv = outgoing_new(&webhooks->outgoing, errmsg);
+    int rv = outgoing_new(&webhooks->outgoing, errmsg);
     if (rv == 0) rv = event_reader_open(&webhooks->reader, store, errmsg);
     int error = rv == 0 ? pthread_create(&webhooks->thread, NULL, run, webhooks) : 0;
     if (error != 0) rv = errmsg_fail(errmsg, ERR_IO, "webhook thread: %s", strerror(error));
@@ -274,9 +294,17 @@ int webhooks_start(struct webhooks **out, const char *path, struct event_store *
     return rv;
 }
 
+void webhooks_set(struct webhooks *webhooks, struct endpoints *endpoints)
+{
+    pthread_mutex_lock(&webhooks->mutex);
+    endpoints_free(webhooks->wanted);
+    webhooks->wanted = endpoints;
+    pthread_mutex_unlock(&webhooks->mutex);
+    outgoing_wake(webhooks->outgoing);
+}
+
 void webhooks_stop(struct webhooks *webhooks)
 {
-    if (webhooks == NULL) return;
     pthread_mutex_lock(&webhooks->mutex);
     webhooks->is_stopping = true;
     pthread_mutex_unlock(&webhooks->mutex);
@@ -310,8 +338,9 @@ void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored)
     }
     webhooks->is_leader = is_leader;
     webhooks->stored = stored;
+    bool has_work = is_leader && webhooks->count > 0;
     pthread_mutex_unlock(&webhooks->mutex);
-    if (is_leader) outgoing_wake(webhooks->outgoing);
+    if (has_work) outgoing_wake(webhooks->outgoing);
 }
 
 void webhooks_sync(struct webhooks *webhooks, struct read_markers *markers,
@@ -355,6 +384,7 @@ size_t webhooks_status(struct webhooks *webhooks, struct webhook_status status[E
                                             .problem = delivery->problem};
         memcpy(status[i].name, delivery->endpoint.name, sizeof status[i].name);
     }
+    size_t count = webhooks->count;
     pthread_mutex_unlock(&webhooks->mutex);
-    return webhooks->count;
+    return count;
 }

@@ -42,13 +42,15 @@ struct webhook_status {
     struct errmsg problem; /* why event `next` failed; empty unless this node leads */
 };
 
-/* Reads the file and starts the thread. Returns 0, or another code with the reason. */
-int webhooks_start(struct webhooks **out, const char *path, struct event_store *store,
-                   struct errmsg *errmsg);
-/* Cancels running requests; the next leader sends their events again. Accepts NULL. */
+/* Starts the thread, without endpoints. Returns 0, or another code with the reason. */
+int webhooks_start(struct webhooks **out, struct event_store *store, struct errmsg *errmsg);
+/* Replaces the endpoints as soon as no request is in flight, and frees `endpoints`. An endpoint
+ * with a known name keeps its cursor. Any thread. */
+void webhooks_set(struct webhooks *webhooks, struct endpoints *endpoints);
+/* Cancels running requests; the next leader sends their events again. */
 void webhooks_stop(struct webhooks *webhooks);
 
-/* ---- for the domain thread; `webhooks` may be NULL ---- */
+/* ---- for the domain thread; `webhooks` is NULL while the node stops ---- */
 
 /* `stored` is the number of the newest event in the event store. */
 void webhooks_update(struct webhooks *webhooks, bool is_leader, uint64_t stored);

@@ -1,10 +1,8 @@
 #include "webhooks/endpoints.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/encoding.h"
 #include "base/file.h"
@@ -146,35 +144,36 @@ static int parse(struct endpoint *endpoints, size_t *count, struct slice text, c
 
 void endpoints_free(struct endpoints *endpoints)
 {
-    crypto_forget(endpoints, sizeof *endpoints);
+    if (endpoints != NULL) crypto_forget(endpoints, sizeof *endpoints);
     mem_free(endpoints);
 }
 
-int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg)
+int endpoints_parse(struct endpoints **out, struct slice text, const char *name,
+                    struct errmsg *errmsg)
 {
     struct endpoints *endpoints = mem_new(sizeof *endpoints);
-    char text[FILE_MAX + 1];
-    struct stat about;
-    size_t len;
-    int rv = ERR_IO, file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (file < 0 || fstat(file, &about) != 0) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-    } else if (!S_ISREG(about.st_mode)) {
-        errmsg_set(errmsg, "%s: not a file", path);
-    } else if ((about.st_mode & 07) != 0) {
-        errmsg_set(errmsg, "%s: it contains keys, but everybody may read it; chmod 640 it", path);
-    } else if (file_read(file, text, sizeof text, &len) != 0) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-    } else if (len > FILE_MAX) {
-        errmsg_set(errmsg, "%s: longer than 64 KiB", path);
-    } else {
-        rv = parse(endpoints->all, &endpoints->count, slice_make(text, len), path, errmsg);
-        crypto_forget(text, len);
-    }
-    if (file >= 0) close(file);
+    int rv = parse(endpoints->all, &endpoints->count, text, name, errmsg);
     if (rv == 0)
         *out = endpoints;
     else
         endpoints_free(endpoints);
+    return rv;
+}
+
+int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg)
+{
+    struct stat about;
+    if (stat(path, &about) != 0)
+        return errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
+    if (!S_ISREG(about.st_mode)) return errmsg_fail(errmsg, ERR_IO, "%s: not a file", path);
+    if ((about.st_mode & 07) != 0)
+        return errmsg_fail(errmsg, ERR_IO,
+                           "%s: it contains keys, but everybody may read it; chmod 640 it", path);
+    if (about.st_size > FILE_MAX)
+        return errmsg_fail(errmsg, ERR_IO, "%s: longer than 64 KiB", path);
+    LOCAL_BUF(text, FILE_MAX);
+    int rv = file_load(path, &text, errmsg);
+    if (rv == 0) rv = endpoints_parse(out, buf_slice(&text), path, errmsg);
+    if (text.len > 0) crypto_forget(text.at, text.len);
     return rv;
 }

@@ -34,6 +34,9 @@ struct endpoints {
 
 /* Returns 0, or another code with the reason, which names the line. */
 int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg);
-/* Overwrites the keys, too. */
+/* The same for such a file's text. Errors begin with `name`. */
+int endpoints_parse(struct endpoints **out, struct slice text, const char *name,
+                    struct errmsg *errmsg);
+/* Overwrites the keys, too. Accepts NULL. */
 void endpoints_free(struct endpoints *endpoints);
 bool endpoint_wants(const struct endpoint *endpoint, struct slice room);

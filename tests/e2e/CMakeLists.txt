@@ -77,7 +77,7 @@ endforeach()
 foreach(name uploads old_pages login oidc installed access by_hand guide green accounts alert_storm
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
         second_factor setup slack_api slack_claim slack_move smuggling team_api team_switch threads_api upgrade
-        upgrade_team watching reserve moving provider_decides audit)
+        upgrade_team watching reserve moving provider_decides shared_settings audit)
     livetea_e2e(${name} system)
 endforeach()
 

@@ -219,6 +219,9 @@ describe('a cluster answers as described', () => {
     assert.equal(await stranger.end(), 0);
     await ask('DELETE /api/cluster/members/{name}', 409, { params });
     await eventually(node, 'POST /api/cluster/finish-upgrade', 200, { headers: admin });
+    await ask('PATCH /api/cluster/settings', 200, { body: { 'push.delay': '9s' } });
+    await ask('PATCH /api/cluster/settings', 422, { body: { 'push.delay': 'soon' } });
+    await ask('GET /api/cluster/settings', 200);
     const skip = 'POST /api/cluster/webhooks/{name}/skip';
     await ask(skip, 202, { body: { number: 1 } });
     await ask(skip, 409, { body: { number: 1_000_000 } });

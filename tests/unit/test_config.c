@@ -101,7 +101,50 @@ static void assert_error(struct fixture *fixture, const char *text, const char *
         fail_msg("'%s' is not in:\n%s", words, fixture->errors.at);
 }
 
+/* ---- shared settings ---- */
+
+static uint32_t rate_with_shared(struct fixture *fixture, const char *text)
+{
+    static struct config now;
+    struct errmsg errmsg;
+    struct slice shared = slice_of("{\"chat.rate\":\"7\",\"ui.timezone_offset\":\"never\"}");
+    assert_loads(fixture, text);
+    assert_int_equal(config_load_again(&now, &fixture->config, shared, &errmsg), 0);
+    assert_true(now.is_ignored[settings_named(slice_of("ui.timezone_offset"))]);
+    return now.chat.rate;
+}
+
+static void shared_settings_rank_between_own_ones_and_copies(void **state)
+{
+    const char *own = "[chat]\nrate = 3\n";
+    char text[256];
+    assert_int_equal(rate_with_shared(*state, ""), 7);
+    assert_int_equal(rate_with_shared(*state, own), 3);
+    const char *mark = "[chat]\n# Copied from the cluster. A shared setting overrides it.\n";
+    snprintf(text, sizeof text, "%srate = 3\n", mark);
+    assert_int_equal(rate_with_shared(*state, text), 7);
+    snprintf(text, sizeof text, "%smessage_max = 9\nrate = 3\n", mark);
+    assert_int_equal(rate_with_shared(*state, text), 3);
+    snprintf(text, sizeof text, "# Written by `livetea setup`, checksum %016llx.\n%s",
+             (unsigned long long)hash_fnv1a(slice_from(own)), own);
+    assert_int_equal(rate_with_shared(*state, text), 7);
+    *strrchr(text, '3') = '4';
+    assert_int_equal(rate_with_shared(*state, text), 4);
+}
+
 /* ---- values ---- */
+
+static void text_after_a_section_is_read(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_loads(fixture,
+                 "[chat] rate = 3\r\n[ui] title = \"a ; [b]\"\n[files] ; x\nmax_size = 500");
+    assert_int_equal(fixture->config.chat.rate, 3);
+    assert_string_equal(fixture->config.ui.title, "a ; [b]");
+    assert_non_null(strstr(fixture->warnings.at, ":4: [files] max_size = 500: this means bytes"));
+    assert_error(fixture, "\n[chat] rate\n", ":2: expected [section] or key = value");
+    assert_error(fixture, "\n[chat] rate = x\n", ":2: [chat] rate = x: must be a whole number");
+}
 
 static void durations_have_units(void **state)
 {
@@ -113,7 +156,11 @@ static void durations_have_units(void **state)
     assert_true(setting_duration(slice_of("1h"), &ms) && ms == 3600000);
     assert_true(setting_duration(slice_of("0"), &ms) && ms == 0);
     assert_false(setting_duration(slice_of("5"), &ms));
-    assert_false(setting_duration(slice_of("5 s"), &ms));
+    const char *const alike[] = {"90m", "90 min", "90 Minutes", "1.5h", "1h30m", "1 hour 30 min"};
+    for (size_t i = 0; i < sizeof alike / sizeof *alike; i++)
+        assert_true(setting_duration(slice_from(alike[i]), &ms) && ms == 5400000);
+    assert_false(setting_duration(slice_of("1h30"), &ms));
+    assert_false(setting_duration(slice_of("1 month"), &ms));
     assert_false(setting_duration(slice_of("-5s"), &ms));
     assert_false(setting_duration(slice_of("s"), &ms));
     assert_false(setting_duration(slice_of("9999999999999999999h"), &ms));
@@ -126,8 +173,13 @@ static void sizes_are_binary(void **state)
     assert_true(setting_size(slice_of("64KiB"), &bytes) && bytes == 65536);
     assert_true(setting_size(slice_of("1GiB"), &bytes) && bytes == 1073741824);
     assert_true(setting_size(slice_of("512"), &bytes) && bytes == 512);
-    assert_false(setting_size(slice_of("1GB"), &bytes));
-    assert_false(setting_size(slice_of("1.5GiB"), &bytes));
+    const char *const alike[] = {"512MB", "512M", "512 MiB", "512mb",
+                                 "512Mi", "0.5G", "0.50 GB", "512\xc2\xa0MB"};
+    for (size_t i = 0; i < sizeof alike / sizeof *alike; i++)
+        assert_true(setting_size(slice_from(alike[i]), &bytes) && bytes == 512 << 20);
+    const char *const unclear[] = {"1.000MB", "1,5GB", "1 000 MB", "1.5", "5 Mbit", "1G 5M", "MB"};
+    for (size_t i = 0; i < sizeof unclear / sizeof *unclear; i++)
+        assert_false(setting_size(slice_from(unclear[i]), &bytes));
     assert_false(setting_size(slice_of("9999999999999TiB"), &bytes));
 }
 
@@ -648,6 +700,8 @@ int main(void)
         TEST(trusted_proxies_take_the_list_of_a_cdn),
         TEST(http_inside_lists_addresses_and_networks),
         TEST(addresses_of_two_listeners_must_differ),
+        TEST(text_after_a_section_is_read),
+        TEST(shared_settings_rank_between_own_ones_and_copies),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -79,6 +79,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ROOM_DELETED, ADMIN, ""},
                  {EVENT_RETENTION_SET, ADMIN, ""},
                  {EVENT_PURGE_BEGAN, ADMIN, ""},
+                 {EVENT_SETTINGS_SHARED, OPERATOR, ""},
                  {EVENT_PURGE_ENDED, OPERATOR, ""}};
     bool is_covered[EVENT_KINDS] = {false};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -234,6 +234,7 @@ static void find_words(const struct audit_entry *entry, bool is_bot, const char 
         [EVENT_PUSH_KEY_MADE] = {"made the key for push notifications", NULL},
         [EVENT_TEAM_NAMED] = {"changed the team's name", NULL},
         [EVENT_SIGN_IN_RULE_SET] = {"set the rule for signing in to ", NULL},
+        [EVENT_SETTINGS_SHARED] = {"changed the shared settings", NULL},
         [EVENT_SESSION_BEGAN] = {"signed in", NULL},
         [EVENT_PASSWORD_SET] = {"chose a password", NULL},
         [EVENT_IDENTITY_LINKED] = {"linked an identity of the provider", NULL},

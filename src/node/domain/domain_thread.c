@@ -18,6 +18,7 @@
 #include "chat/markup/people.h"
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/health/checks.h"
+#include "cluster/members/node_admit.h"
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
 #include "node/domain/access_log.h"
@@ -57,7 +58,7 @@ struct domain_thread {
     uv_loop_t loop;
     struct mailbox mailbox;
     struct mailbox *store, *files, *push, *main;
-    struct webhooks *webhooks; /* NULL = there are none */
+    struct webhooks *webhooks; /* NULL after the node has stopped */
     struct mailbox *web[STATS_THREADS_MAX];
     int web_count; /* 0 after MSG_QUIET is done, so that no more thread messages are sent */
     uv_timer_t second, soon;
@@ -71,6 +72,7 @@ struct domain_thread {
     uint64_t told_presence;      /* the version of presence in it */
     uint32_t told_format;        /* the data format in it */
     uint64_t told_order;         /* deletions.last_order in it */
+    uint64_t told_settings;      /* chat.last_settings, as the main thread knows it */
     struct files_view told_view; /* the last one that the files thread got */
     uint8_t cluster_tag[CLUSTER_TAG_SIZE];
     uint64_t push_cursor; /* as the push thread has reported them */
@@ -266,6 +268,10 @@ static void follow_store(struct domain_thread *domain)
 {
     projector_follow(&domain->projector, domain->stats.durable);
     follower_follow(&domain->bot_scan, domain->stats.durable);
+    uint64_t settings = domain->chat.last_settings;
+    if (settings == domain->told_settings || settings > domain->stats.durable) return;
+    domain->told_settings = settings;
+    mailbox_signal(domain->main, MSG_SHARED);
 }
 
 static void on_entry(void *owner, uint64_t index)
@@ -741,6 +747,23 @@ static void take_event_wait(struct domain_thread *domain, struct event_wait *msg
     settle_event_waits(domain);
 }
 
+static struct chat_limits limits_of(const struct config *config)
+{
+    return (struct chat_limits){.text_code_points_max = config->chat.message_max,
+                                .rate = config->chat.rate,
+                                .rate_window_ms = config->chat.rate_window_ms};
+}
+
+static void take_settings(struct domain_thread *domain, const struct settings_msg *msg)
+{
+    struct chat_limits limits = limits_of(msg->config);
+    domain->config = msg->config;
+    chat_set_limits(&domain->chat, &limits);
+    if (domain->node == NULL) return;
+    node_set_welcome(domain->node, msg->welcome);
+    node_set_settings(domain->node, msg->problem, msg->values);
+}
+
 static void drain(struct domain_thread *domain)
 {
     domain->stats.draining = true;
@@ -824,6 +847,7 @@ static void on_msg(void *owner, struct msg *msg)
         if (domain->node != NULL)
             node_set_files(domain->node, &((const struct files_status_msg *)msg)->status);
         break;
+    case MSG_SETTINGS: take_settings(domain, (const struct settings_msg *)msg); break;
     case MSG_DRAIN: drain(domain); break;
     case MSG_LOG_STATUS: log_status(domain); break;
     case MSG_QUIET:
@@ -881,9 +905,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
                         struct errmsg *errmsg)
 {
     const struct config *config = options->config;
-    struct chat_limits limits = {.text_code_points_max = config->chat.message_max,
-                                 .rate = config->chat.rate,
-                                 .rate_window_ms = config->chat.rate_window_ms};
+    struct chat_limits limits = limits_of(config);
     struct domain_thread *domain = mem_new(sizeof *domain);
     domain->config = config;
     domain->dir = options->dir;
@@ -906,6 +928,7 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
     if (rv != 0) return rv; /* the process ends; the pool may still use `domain` */
     event_store_meta(options->store, &domain->meta);
     domain->raft_durable = domain->meta.raft_durable;
+    domain->told_settings = domain->chat.last_settings;
     markers_keeper_open(&domain->markers, options->dir);
     domain->markers.chat = &domain->chat;
     domain->markers.projections = &domain->projector.shown;

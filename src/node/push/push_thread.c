@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include "base/clock.h"
+#include "base/log.h"
 #include "node/push/audience.h"
 #include "node/worker/web_thread.h"
 #include "store/read_all.h"
@@ -159,6 +160,39 @@ static void take_markers(struct markers_view *view, const struct markers_msg *ms
     }
 }
 
+/* Pushes that wait in the old sender are queued again, from the cursor on. */
+static int use_config(struct push_thread *thread, const struct config *config,
+                      struct errmsg *errmsg)
+{
+    struct sender *sender;
+    struct sender_options options = {.hosts = config_has_push(config) ? config->push.hosts : "",
+                                     .contact = config_push_contact(config),
+                                     .wake_fd = uv_backend_fd(&thread->loop),
+                                     .compose = compose,
+                                     .on_end = on_end,
+                                     .owner = thread};
+    int rv = sender_new(&sender, &options, errmsg);
+    if (rv != 0) return rv;
+    if (thread->sender != NULL) sender_free(thread->sender);
+    thread->sender = sender;
+    thread->config = config;
+    thread->next = 0;
+    thread->audience.hosts = config->push.hosts;
+    accounts_unref(thread->audience.listed); /* the list depends on the hosts */
+    thread->audience.listed = NULL;
+    return 0;
+}
+
+static void take_settings(struct push_thread *thread, const struct config *config)
+{
+    struct errmsg errmsg;
+    if (strcmp(config->push.hosts, thread->config->push.hosts) == 0 &&
+        strcmp(config->push.contact, thread->config->push.contact) == 0)
+        thread->config = config;
+    else if (use_config(thread, config, &errmsg) != 0)
+        log_warn("pushes keep their old settings", "reason=\"%s\"", errmsg.text);
+}
+
 static void on_msg(void *owner, struct msg *msg)
 {
     struct push_thread *thread = owner;
@@ -166,6 +200,7 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_PUSH_VIEW: take_view(thread, (struct push_view *)msg); return;
     case MSG_PUSH_TEST: take_test(thread, (struct push_test_msg *)msg); return;
     case MSG_MARKERS: take_markers(&thread->audience.markers, (struct markers_msg *)msg); break;
+    case MSG_SETTINGS: take_settings(thread, ((struct settings_msg *)msg)->config); break;
     case MSG_QUIET:
         sender_free(thread->sender);
         thread->sender = NULL;
@@ -194,28 +229,18 @@ static void run(void *argument)
 int push_thread_start(struct push_thread **out, const struct push_thread_options *options,
                       struct errmsg *errmsg)
 {
-    const struct config *config = options->config;
     struct push_thread *thread = *out = mem_new(sizeof *thread);
-    thread->config = config;
     thread->domain = options->domain;
     thread->news.msg.kind = MSG_PUSH_STATUS;
-    thread->audience = (struct audience){.zones = options->zones, .hosts = config->push.hosts};
+    thread->audience = (struct audience){.zones = options->zones};
     audience_init(&thread->audience);
     uv_loop_init(&thread->loop);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
-    struct sender_options sender = {.hosts = config_has_push(config) ? config->push.hosts : "",
-                                    .contact = config_push_contact(config),
-                                    .wake_fd = uv_backend_fd(&thread->loop),
-                                    .compose = compose,
-                                    .on_end = on_end,
-                                    .owner = thread};
-    int rv = sender_new(&thread->sender, &sender, errmsg);
+    int rv = use_config(thread, options->config, errmsg);
     if (rv == 0) rv = event_reader_open(&thread->audience.reader, options->store, errmsg);
     if (rv != 0) return rv;
     rv = uv_thread_create(&thread->thread, run, thread);
-    if (rv == 0) return 0;
-    errmsg_set(errmsg, "push thread: %s", uv_strerror(rv));
-    return ERR_IO;
+    return rv == 0 ? 0 : errmsg_fail(errmsg, ERR_IO, "push thread: %s", uv_strerror(rv));
 }
 
 struct mailbox *push_thread_mailbox(struct push_thread *thread)

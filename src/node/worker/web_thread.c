@@ -187,6 +187,13 @@ static void take_tail(struct web_thread *thread, struct room_msg *msg)
     mem_free(msg);
 }
 
+static void use_config(struct web_thread *thread, const struct config *config)
+{
+    thread->config = config;
+    rate_close(&thread->ip_rate);
+    rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
+}
+
 static void drain(struct web_thread *thread)
 {
     if (thread->is_draining) return;
@@ -258,6 +265,7 @@ static void on_msg(void *owner, struct msg *msg)
         background_stored(thread->background, ((const struct durable_msg *)msg)->number);
         break;
     case MSG_REPORT: take_report(thread, ((struct report_msg *)msg)->report); break;
+    case MSG_SETTINGS: use_config(thread, ((const struct settings_msg *)msg)->config); break;
     case MSG_DRAIN: drain(thread); break;
     case MSG_STOP: stop(thread); break;
     default: assert(false && "unknown kind of thread message"); break;
@@ -375,7 +383,6 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     token_codes_make(&thread->token_codes, &thread->keys);
     thread->keys.codes = &thread->token_codes;
     thread->number = options->number;
-    thread->config = config;
     thread->zones = options->zones;
     projections_init(&thread->projections);
     thread->domain = options->domain;
@@ -389,7 +396,7 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     uv_loop_init(&thread->loop);
     int rv = event_reader_open(&thread->reader, options->store, errmsg);
     if (rv != 0) return rv; /* the process ends, so nothing is freed */
-    rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
+    use_config(thread, config);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
     start_timers(thread);
     thread->background = background_new(&thread->loop, options->store);

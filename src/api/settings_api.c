@@ -1,0 +1,79 @@
+/* GET and PATCH /api/cluster/settings: the shared settings (config/shared.h). A change replaces the
+ * whole set, so the chat rejects it if another one came first.
+ */
+#include <inttypes.h>
+
+#include "api/input.h"
+#include "base/json.h"
+#include "base/mem.h"
+#include "config/shared.h"
+#include "node/worker/submit.h"
+#include "store/read_all.h"
+
+struct call {
+    struct request_context *ctx;
+    struct json *changes;
+};
+
+static void respond(struct request_context *ctx, struct slice text)
+{
+    shared_add_json(context_begin_json(ctx), text, ctx->thread->config);
+    context_end_json(ctx, 200);
+}
+
+static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
+{
+    if (outcome->status != 0)
+        outcome_respond(owner, outcome);
+    else
+        respond(owner, slice_skip(command->text, slice_find(command->text, ' ') + 1));
+}
+
+static void change(const struct call *call, uint64_t number, struct slice old)
+{
+    struct request_context *ctx = call->ctx;
+    struct errmsg errmsg;
+    LOCAL_BUF(body, SHARED_TEXT_MAX);
+    buf_printf(&body, "%" PRIu64 " ", number);
+    if (shared_change(&body, old, call->changes, ctx->thread->config, &errmsg) != 0) {
+        context_error(ctx, 422, "invalid_setting", "%s", errmsg.text);
+        return;
+    }
+    struct command command = {.kind = EVENT_SETTINGS_SHARED, .text = buf_slice(&body)};
+    submit(ctx->thread, &ctx->caller.principal, NULL,
+           &(struct submission){.command = command, .on_outcome = on_outcome, .owner = ctx});
+}
+
+static void on_barrier(void *owner, int status)
+{
+    struct call *call = owner;
+    struct request_context *ctx = call->ctx;
+    struct event_reader *reader = ctx->thread->reader;
+    struct slice text;
+    uint64_t number = 0;
+    LOCAL_BUF(old, CHAT_TEXT_MAX);
+    int rv = event_reader_begin(reader, NULL);
+    if (rv == 0) {
+        rv = event_reader_settings(reader, &number, &text);
+        buf_add(&old, text);
+        event_reader_end(reader);
+    }
+    context_update(ctx);
+    if (rv != 0 || status == ERR_BUSY)
+        rejection_respond(ctx, CHAT_BUSY);
+    else if (context_is_read(ctx)) /* without a majority, as far as this node has them */
+        respond(ctx, buf_slice(&old));
+    else if (status != 0)
+        rejection_respond(ctx, CHAT_NO_LEADER);
+    else
+        change(call, number, buf_slice(&old));
+    json_free(call->changes);
+    mem_free(call);
+}
+
+void handle_shared_settings(struct request_context *ctx, const struct http_request *request)
+{
+    struct call call = {.ctx = ctx};
+    if (!context_is_starting(ctx) && input_json(ctx, request, &call.changes))
+        web_thread_barrier(ctx->thread, on_barrier, mem_copy(&call, sizeof call));
+}

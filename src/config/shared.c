@@ -1,0 +1,241 @@
+#include "config/shared.h"
+
+#include "base/crypto.h"
+#include "base/file.h"
+#include "base/json.h"
+#include "base/mem.h"
+#include "base/options.h"
+#include "config/load.h"
+
+enum { PATH_SIZE = CONFIG_PATH_MAX + 32, ERRORS_MAX = 4096 };
+
+#define EACH_SHARED(i)                                     \
+    for (size_t i = 0; (i) < settings_with_secrets; (i)++) \
+        if (settings[i].sharing >= SHARE_AT_START)
+
+/* NULL for an empty or damaged text. */
+static struct json *parse(struct slice text)
+{
+    struct json *json = NULL;
+    struct errmsg errmsg;
+    return text.len > 0 && json_parse(&json, text, &errmsg) == 0 ? json : NULL;
+}
+
+static const struct json *member(const struct json *object, size_t place)
+{
+    char name[SETTING_NAME_MAX];
+    return json_get(object, setting_name(&settings[place], name));
+}
+
+/* For a secret, the setting that names its file. Otherwise the same one. */
+static size_t own_place(size_t place)
+{
+    char key[SETTING_NAME_MAX];
+    if (place < settings_count) return place;
+    snprintf(key, sizeof key, "%s_file", settings[place].key);
+    return (size_t)settings_find(slice_from(settings[place].section), slice_from(key));
+}
+
+static bool is_own(const struct config *config, size_t place)
+{
+    const struct config_origin *origin = &config->origins[own_place(place)];
+    return origin->source > CONFIG_SHARED && !origin->is_copy;
+}
+
+/* Equal for equal values. A secret's file counts with its content. */
+static uint64_t hash_of(const struct config *config, size_t place)
+{
+    LOCAL_BUF(value, CONFIG_FILE_BYTES_MAX);
+    if (place >= settings_count && config->origins[place].source != CONFIG_SHARED)
+        (void)file_load((const char *)config + settings[own_place(place)].place, &value, NULL);
+    else
+        setting_show(&value, config, &settings[place]);
+    while (value.len > 0 && value.at[value.len - 1] == '\n')
+        value.len--;
+    return hash_fnv1a(buf_slice(&value));
+}
+
+static void set_shared(struct load *load, size_t place, const struct json *value)
+{
+    load_set(load, (int)place, json_slice(value), (struct config_origin){.source = CONFIG_SHARED});
+}
+
+/* ---- loading ---- */
+
+int shared_save(const struct config *config, struct slice text)
+{
+    char path[PATH_SIZE];
+    LOCAL_BUF(old, SHARED_TEXT_MAX);
+    snprintf(path, sizeof path, "%s/" SHARED_FILE, config->node.data_dir);
+    bool is_there = file_load(path, &old, NULL) == 0 && slice_equal(buf_slice(&old), text);
+    return is_there ? 0 : file_replace(path, text);
+}
+
+void load_shared(struct load *load)
+{
+    struct config *config = load->config;
+    char path[PATH_SIZE];
+    LOCAL_BUF(copy, SHARED_TEXT_MAX);
+    snprintf(path, sizeof path, "%s/" SHARED_FILE, config->node.data_dir);
+    if (load->shared.at == NULL) (void)file_load(path, &copy, NULL);
+    struct json *shared = parse(load->shared.at == NULL ? buf_slice(&copy) : load->shared);
+    struct config *plain = mem_new(sizeof *plain); /* has only the shared values */
+    EACH_SHARED(i)
+    {
+        const struct json *value = member(shared, i);
+        if (value == NULL || config->is_ignored[i]) continue;
+        if (!is_own(config, i)) {
+            set_shared(load, i, value);
+        } else if (json_slice(value).len > 0) {
+            plain->origins[i].source = CONFIG_SHARED;
+            (void)setting_set(plain, &settings[i], json_slice(value));
+            config->is_overridden[i] = hash_of(plain, i) != hash_of(config, i);
+        }
+    }
+    mem_free(plain);
+    json_free(shared);
+}
+
+/* ---- a running node ---- */
+
+/* An edit of the node's own file waits for a restart, as always. */
+static void take_one(struct config *config, const struct config *wanted, size_t place)
+{
+    const struct setting *setting = &settings[place];
+    if (is_own(config, place) || is_own(wanted, place)) return;
+    memcpy((char *)config + setting->place, (const char *)wanted + setting->place, setting->size);
+    config->origins[place] = wanted->origins[place];
+}
+
+void shared_take(struct config *config, const struct config *wanted, bool is_starting,
+                 struct shared_report *report)
+{
+    struct config *defaults = mem_new(sizeof *defaults);
+    char name[SETTING_NAME_MAX];
+    LOCAL_BUF(values, sizeof report->values - 1);
+    buf_add_char(&values, ' ');
+    EACH_SHARED(i)
+    {
+        bool is_at_once = settings[i].sharing == SHARE_AT_ONCE;
+        if (is_starting || is_at_once) take_one(config, wanted, i);
+        uint64_t hash = hash_of(config, i);
+        setting_name(&settings[i], name);
+        (void)setting_set(defaults, &settings[i], slice_of(""));
+        if (is_at_once && hash != hash_of(defaults, i))
+            buf_printf(&values, "%s=%04x ", name, (unsigned)(hash % 65521));
+
+        const char *problem = NULL;
+        if (hash != hash_of(wanted, i) && wanted->origins[i].source == CONFIG_SHARED)
+            problem = "needs a restart to use";
+        if (wanted->is_overridden[i]) problem = "has a value of its own that differs from";
+        if (wanted->is_ignored[i]) problem = "has other settings that do not fit";
+        if (problem != NULL && report->problem[0] == '\0')
+            snprintf(report->problem, sizeof report->problem, "%s the shared %s.", problem, name);
+    }
+    snprintf(report->values, sizeof report->values, "%.*s", (int)values.len, values.at);
+    mem_free(defaults);
+}
+
+/* ---- changing and showing them ---- */
+
+static int check_name(struct slice name, struct errmsg *errmsg)
+{
+    char names[CONFIG_SETTINGS_MAX][SETTING_NAME_MAX], typed[SETTING_NAME_MAX];
+    const char *known[CONFIG_SETTINGS_MAX] = {NULL}, *nearest = NULL;
+    int place = settings_named(name);
+    if (place >= 0 && settings[place].sharing >= SHARE_AT_START) return 0;
+    snprintf(typed, sizeof typed, "%.*s", (int)name.len, name.len == 0 ? "" : name.at);
+    for (size_t i = 0; i < settings_with_secrets; i++) {
+        known[i] = setting_name(&settings[i], names[i]);
+        if (place < 0 ? slice_is(name, settings[i].key)
+                      : i >= settings_count && own_place(i) == (size_t)place)
+            nearest = known[i];
+    }
+    if (place >= 0)
+        return errmsg_fail(errmsg, ERR_CONFIG, "%s belongs to one node: set it in its file%s%s",
+                           typed, nearest == NULL ? "" : ", or share its content as ",
+                           nearest == NULL ? "" : nearest);
+    if (nearest == NULL) nearest = options_nearest(typed, known, settings_with_secrets);
+    if (nearest == NULL) return errmsg_fail(errmsg, ERR_CONFIG, "No setting has this name");
+    return errmsg_fail(errmsg, ERR_CONFIG, "No setting has this name. Did you mean %s?", nearest);
+}
+
+static int check_changes(const struct json *changes, struct errmsg *errmsg)
+{
+    struct slice name;
+    void *walk = NULL;
+    if (json_type(changes) != JSON_T_OBJECT || json_count(changes) == 0)
+        return errmsg_fail(errmsg, ERR_CONFIG, "The body must be an object with settings");
+    for (const struct json *value; (value = json_member(changes, &walk, &name)) != NULL;) {
+        struct slice text = json_slice(value);
+        if (check_name(name, errmsg) != 0) return ERR_CONFIG;
+        if (!json_is_string(value) && !json_is_null(value))
+            return errmsg_fail(errmsg, ERR_CONFIG, "A value must be a string, or null");
+        if (slice_find(text, '\n') < text.len && !slice_is(name, "node.hooks"))
+            return errmsg_fail(errmsg, ERR_CONFIG, "%.*s must be one line", (int)name.len, name.at);
+    }
+    return 0;
+}
+
+int shared_change(struct buf *out, struct slice old, const struct json *changes,
+                  const struct config *config, struct errmsg *errmsg)
+{
+    char name[SETTING_NAME_MAX];
+    if (check_changes(changes, errmsg) != 0) return ERR_CONFIG;
+    LOCAL_BUF(errors, ERRORS_MAX);
+    LOCAL_BUF(ignored, ERRORS_MAX);
+    LOCAL_BUF(shown, SHARED_TEXT_MAX);
+    struct json *before = parse(old);
+    struct load load = {
+        .config = mem_copy(config, sizeof *config), .errors = &errors, .warnings = &ignored};
+    buf_add_char(out, '{');
+    EACH_SHARED(i)
+    {
+        const struct json *change = member(changes, i);
+        const struct json *value = change == NULL ? member(before, i) : change;
+        if (value == NULL) continue;
+        /* A size without a unit is only a warning in a file, which older releases have read. */
+        load.warnings = change == NULL ? &ignored : &errors;
+        set_shared(&load, i, value);
+        buf_reset(&shown);
+        if (json_slice(value).len > 0) setting_show(&shown, load.config, &settings[i]);
+        json_add_text(out, setting_name(&settings[i], name), buf_slice(&shown));
+    }
+    buf_add_char(out, '}');
+    load.warnings = &ignored;
+    if (errors.len == 0) load_check_shared(&load);
+    if (errors.len == 0 && (shown.overflowed || out->overflowed))
+        buf_add(&errors, slice_of("The shared settings may have 16 KiB together\n"));
+    json_free(before);
+    mem_free(load.config);
+    if (errors.len == 0) return 0;
+    return errmsg_fail(errmsg, ERR_CONFIG, "%.*s", (int)slice_find(buf_slice(&errors), '\n'),
+                       errors.at);
+}
+
+void shared_add_json(struct buf *out, struct slice text, const struct config *config)
+{
+    char name[SETTING_NAME_MAX];
+    struct json *shared = parse(text);
+    LOCAL_BUF(own, SHARED_TEXT_MAX);
+    json_open_array(out, "settings");
+    EACH_SHARED(i)
+    {
+        struct slice value = json_slice(member(shared, i));
+        buf_reset(&own);
+        if (is_own(config, i) || member(shared, i) == NULL)
+            setting_show(&own, config, &settings[i]);
+        else
+            buf_add(&own, slice_from(settings[i].fallback));
+        json_open(out, NULL);
+        json_add_text(out, "name", slice_from(setting_name(&settings[i], name)));
+        json_add_bool(out, "shared", value.len > 0);
+        json_add_bool(out, "needs_restart", settings[i].sharing == SHARE_AT_START);
+        if (value.len > 0 && strcmp(name, "accounts.oidc_secret") == 0)
+            value = slice_of("(secret)");
+        json_add_text(out, "value", value.len > 0 ? value : buf_slice(&own));
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+    json_free(shared);
+}
