@@ -140,7 +140,7 @@ static void make_state(struct trip *trip, const struct oidc_wish *wish)
     name_cookie(trip, trip->flow.state);
 }
 
-static void end_cookie(struct request_context *ctx, const char *path, int age_s)
+void site_end_cookie(struct request_context *ctx, const char *path, int age_s)
 {
     buf_printf(&ctx->headers, "; Path=%s; Max-Age=%d; HttpOnly; SameSite=Lax%s\r\n", path, age_s,
                config_is_secure(ctx->thread->config) ? "; Secure" : "");
@@ -151,13 +151,13 @@ static void add_cookie(struct trip *trip, const char *name)
     struct slice code = derive(trip, "cookie\n", buf_slice(&trip->cookie));
     buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=%.*s.%.*s", name, (int)code.len, code.at,
                (int)trip->cookie.len, trip->cookie.at);
-    end_cookie(trip->page->ctx, "/-/oidc", STATE_AGE_S);
+    site_end_cookie(trip->page->ctx, "/-/oidc", STATE_AGE_S);
 }
 
 static void forget_cookie(struct trip *trip)
 {
     buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=", trip->name);
-    end_cookie(trip->page->ctx, "/-/oidc", 0);
+    site_end_cookie(trip->page->ctx, "/-/oidc", 0);
 }
 
 static bool read_cookie(struct trip *trip)
@@ -306,7 +306,7 @@ bool oidc_renew(struct form_page *page)
     (void)slice_to_u64(http_cookie_get(page->request, tried_name), &tried_s);
     if (tried_s > now_s + TOGETHER_S || tried_s + ONCE_IN_S < now_s) {
         buf_printf(&page->ctx->headers, "Set-Cookie: %s=%" PRIu64, tried_name, now_s);
-        end_cookie(page->ctx, "/-/sign-in", ONCE_IN_S);
+        site_end_cookie(page->ctx, "/-/sign-in", ONCE_IN_S);
     } else if (tried_s + TOGETHER_S < now_s) {
         return false;
     }

@@ -3,6 +3,7 @@
  *
  * No node remembers the seed of a factor that is being set up: the form carries it.
  */
+#include <inttypes.h>
 #include <qrencode.h>
 
 #include "actions/codes.h"
@@ -11,7 +12,7 @@
 #include "node/worker/web_thread.h"
 #include "site/form_page.h"
 
-enum { QR_MARGIN = 4, QR_PATH_MAX = 128 * 1024 };
+enum { QR_MARGIN = 4, QR_PATH_MAX = 128 * 1024, SEED_AGE_S = 30 * 60 };
 
 struct security_page {
     struct form_view f;
@@ -63,13 +64,27 @@ static void fill_qr_code(struct form_page *page, struct security_page *view)
     view->qr_box = form_page_keep(page);
 }
 
+/* A phone may load the page again after a switch to the app, so a cookie keeps the seed the same.
+ * Another session gets another seed, and so does a copy of this session without the cookie. */
+static void derive_seed(struct form_page *page, uint8_t seed[SHA256_SIZE])
+{
+    uint64_t numbers[2] = {0, page->ctx->caller.cookie.session.number};
+    if (!slice_to_u64(http_cookie_get(page->request, "livetea-factor"), numbers))
+        crypto_random(numbers, sizeof numbers[0]);
+    numbers[0] &= INT64_MAX; /* slice_to_u64 reads up to 19 digits */
+    buf_printf(&page->ctx->headers, "Set-Cookie: livetea-factor=%" PRIu64, numbers[0]);
+    site_end_cookie(page->ctx, "/-/security", SEED_AGE_S);
+    struct slice parts[] = {SLICE("livetea factor\n"), slice_make(numbers, sizeof numbers)};
+    crypto_hmac(seed, page->ctx->thread->keys.secrets[0], parts, 2);
+}
+
 /* After a wrong code or password, the app has the seed already. */
 static void fill_seed(struct form_page *page, struct security_page *view)
 {
-    uint8_t seed[FACTOR_SEED_SIZE];
-    if (!slice_to_bytes(form_page_typed(page, &action_set_factor, "seed"), seed, sizeof seed))
-        crypto_random(seed, sizeof seed);
-    buf_add_hex(&page->text, seed, sizeof seed);
+    uint8_t seed[SHA256_SIZE];
+    if (!slice_to_bytes(form_page_typed(page, &action_set_factor, "seed"), seed, FACTOR_SEED_SIZE))
+        derive_seed(page, seed);
+    buf_add_hex(&page->text, seed, FACTOR_SEED_SIZE);
     view->seed = form_page_keep(page);
     code_add_key(&page->text, seed);
     view->key = form_page_keep(page);

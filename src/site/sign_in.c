@@ -11,13 +11,13 @@ struct sign_in_page {
     struct slice action;       /* of the forms; empty: the page's own URL */
     struct slice outside_name; /* "with Example ID", "as kari"; empty: only passwords */
     struct slice visitor;      /* the name that this browser had in the open cluster */
-    struct slice login, name, password, code;
+    struct slice login, name, password, code, link;
     struct slice another_action; /* of the form for a second account; empty: there is none */
     bool links;                  /* signing in leads on to the provider */
     bool has_lapsed, outside_asks_code;
     bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
     bool joins_as_admin, joins_by_password, asks_code;
-    bool at_login, at_name, at_password, at_code; /* the field that has the focus */
+    bool at_login, at_name, at_password, at_code, at_outside; /* the field that has the focus */
 };
 
 struct sign_in_shared;
@@ -63,36 +63,33 @@ static struct slice typed_password(const struct form_page *page, const struct ac
                                                  : form_page_typed(page, action, field);
 }
 
-/* The provider has named a newcomer whose login is taken. */
+/* The provider has named a newcomer whose login is taken. The offer stays until they sign in. */
 static void offer_link(struct form_page *page, struct sign_in_page *view)
 {
-    struct slice link = task_field(page->task, "link");
     view->heading = "Is this your account?";
-    view->login = slice_from(page->task->login);
+    view->link = task_field(page->task, "link");
     buf_printf(&page->text,
-               "The login %s exists here already. If it is yours, enter its password once. From "
+               "This login exists here already. If it is yours, enter its password once. From "
                "then on you sign in with %.*s.",
-               page->task->login, (int)view->f.provider.len, view->f.provider.at);
+               (int)view->f.provider.len, view->f.provider.at);
     view->intro = form_page_keep(page);
-    if (link.len > 0) buf_printf(&page->text, "/-/join/%.*s", (int)link.len, link.at);
-    view->another_action = link.len > 0 ? form_page_keep(page) : view->action;
+    buf_printf(&page->text, "/-/join/%.*s", (int)view->link.len, view->link.at);
+    view->another_action = form_page_keep(page);
+    if (view->link.len == 0) view->another_action = view->action;
     view->keeps = task_field(page->task, "keep").len > 0;
-    view->f.error = view->outside_name = slice_of("");
-    view->links = view->at_password = true;
-    view->has_both = view->at_login = view->has_lapsed = false;
-}
-
-static bool has_failed_as(const struct form_page *page, const char *code)
-{
-    return page->task != NULL && slice_is(slice_from(page->task->outcome.code), code);
 }
 
 static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
 {
     struct slice done = params_get(&page->query, "done");
+    bool is_taken =
+        page->task != NULL && slice_is(slice_from(page->task->outcome.code), "login_exists");
     view->heading = "Sign in";
     view->signs_in = true;
+    view->links = is_taken || form_page_typed(page, &action_sign_in, "then_link").len > 0;
     view->login = form_page_typed(page, &action_sign_in, "login");
+    if (is_taken) view->login = slice_from(page->task->login);
+    if (is_taken) view->f.error = slice_of("");
     view->password = typed_password(page, &action_sign_in, "password");
     view->code = typed_password(page, &action_sign_in, "code");
     view->at_code = form_page_blames(page, &action_sign_in, "code");
@@ -103,7 +100,7 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
         view->f.error = slice_of("");
         page->status = 200;
     }
-    if (page->ctx->route == ROUTE_OIDC) {
+    if (page->ctx->route == ROUTE_OIDC || view->links) {
         site_add_sign_in_path(&page->text, page->back);
         view->action = form_page_keep(page);
     }
@@ -114,10 +111,11 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
             slice_of("This browser is signed out. The cluster could not be reached, so "
                      "end the session in your settings when you are back.");
     const struct account *account;
-    view->has_lapsed = site_lapsed_session(page->ctx, &account) != NULL;
-    view->links = form_page_typed(page, &action_sign_in, "then_link").len > 0;
-    offer_outside(page, view);
-    if (has_failed_as(page, "login_exists")) offer_link(page, view);
+    view->has_lapsed = !view->links && site_lapsed_session(page->ctx, &account) != NULL;
+    if (view->links)
+        offer_link(page, view);
+    else
+        offer_outside(page, view);
 }
 
 static void fill_join(struct form_page *page, struct sign_in_page *view, enum role role,
@@ -164,7 +162,8 @@ static void fill_reset(struct form_page *page, struct sign_in_page *view,
     view->password = form_page_typed(page, &action_reset, "new_password");
     view->asks_code = account->has_factor;
     view->at_code = form_page_blames(page, &action_reset, "code");
-    view->at_password = !view->at_code;
+    view->at_outside = form_page_blames(page, &action_check_reset_link, "code");
+    view->at_password = !view->at_code && !view->at_outside;
     if (account_is_unclaimed(account)) fill_welcome(page, view, account);
     view->outside_asks_code = account->has_factor;
     offer_outside(page, view);

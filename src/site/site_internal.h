@@ -43,6 +43,8 @@ bool site_has_csrf(const struct request_context *ctx, const struct params *param
                    const struct session *session);
 /* Adds this browser's cookie to the response. */
 void site_add_cookie(struct request_context *ctx, const struct cookie *cookie);
+/* Completes a Set-Cookie header whose name and value are in ctx->headers. */
+void site_end_cookie(struct request_context *ctx, const char *path, int age_s);
 /* Does the name belong to a bot? */
 bool site_is_bot_name(const struct request_context *ctx, struct slice name);
 /* Returns the account of the browser's session if that falls short of the sign-in rule, or NULL.

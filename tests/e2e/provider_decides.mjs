@@ -150,6 +150,31 @@ describe('a rule that has covered somebody', { skip }, () => {
     assert.equal(ids.size, 3);
   });
 
+  test('a person who tries again has lost access only once', async () => {
+    claims({ groups: ['chat'] });
+    await person().enters('again');
+    claims({ groups: [] });
+    for (let i = 0; i < 3; i++) await person().isRefused('again', noAccess);
+    assert.equal((await team.accounts('log')).match(/again lost access/g).length, 1);
+  });
+
+  test('the offer to link outlasts a wrong password, with its invitation', async t => {
+    t.after(() => claims({ groups: ['chat'] }));
+    claims({ groups: [] });
+    await team.accounts('add', 'same', '--password-stdin');
+    const one = person(), invitation = await team.invite();
+    const post = (page, id, more) => {
+      const [form, action] = new RegExp(`<form id="${id}"[^>]* action="([^"]*)".*?</form>`, 's').exec(page.text);
+      const hidden = [...form.matchAll(/type="hidden" name="(\w+)" value="([^"]*)"/g)].map(field => field.slice(1));
+      return one.form(team.url + action, { ...Object.fromEntries(hidden), ...more });
+    };
+    const page = await post(await one.comeBack('same', one.begin(invitation)), 'sign-in-form', { login: 'same', password: 'wrong' });
+    assert.match(errorOf(page), /password is wrong/);
+    assert.match(page.text, /Is this your account/);
+    assert.doesNotMatch(page.text, /outside-form/);
+    assert.equal((await one.enters('same', post(page, 'another-form'))).login, 'same-2');
+  });
+
   test('two tabs can sign in at once', async () => {
     const one = person(), ways = [await one.atProvider('tabs'), await one.atProvider('tabs')];
     for (const back of ways) assert.equal((await one.send(back)).status, 303);

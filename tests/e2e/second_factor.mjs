@@ -106,6 +106,39 @@ test('a person scans the QR code in the settings, and then signs in with a code'
   assert.equal(new URL(page.url()).pathname, '/');
 });
 
+test('a page that loads again keeps its key, but no other browser or session gets it', limit, async () => {
+  await addPerson(cluster, 'siri');
+  const guest = await new Guest(node).signIn('siri'), copy = new Guest(node, { cookie: guest.cookie });
+  const keyOf = async one => (await one.open('/-/security')) && keyOn(one);
+  const key = await keyOf(guest);
+  assert.equal(await keyOf(guest), key);
+  await cluster.level();
+  assert.equal(await keyOf(new Guest(cluster.nodes[1], { cookie: guest.cookie })), key);
+  assert.notEqual(await keyOf(copy), key);
+  assert.notEqual(await keyOf(await guest.signIn('siri')), key);
+});
+
+test('the log names the account of a wrong password, but no unknown login', limit, async () => {
+  await addPerson(cluster, 'arne');
+  for (const login of ['my-own-password', 'arne']) await ask(node, 'POST /api/sessions', null, { login, password: 'not this one' });
+  await until('the log has it', () => /wrong password address=\S+ login=arne/.test(node.log()), 5000);
+  assert.doesNotMatch(node.log(), /my-own-password/);
+});
+
+test('the log names a new rule, for repeating it after a restore', limit, async t => {
+  t.after(() => setRule('any'));
+  await setRule('second-factor');
+  await until('the log has it', () => /access changed event=sign_in_rule_set .* rule=second-factor /.test(node.log()), 5000);
+});
+
+test('the two fields for a code at a reset link differ, and the wrong one gets the focus', limit, async () => {
+  const { app } = await enrolled('gro'), guest = new Guest(node);
+  await guest.open(await outputOf(accounts('reset', 'gro')));
+  const { html } = await guest.post({ do: 'let-in', code: app.wrong });
+  assert.match(html, /for="outside-code">[^<]*to continue with/);
+  assert.deepEqual([...html.matchAll(/<input[^>]* id="([^"]+)"[^>]*\sautofocus/g)].map(one => one[1]), ['outside-code']);
+});
+
 test('the API takes a code, and the same code at all nodes at once works at one', limit, async () => {
   const { token, app } = await enrolled('ola');
   assertError(await ask(node, 'GET /api/me', token), 401);

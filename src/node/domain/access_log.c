@@ -44,8 +44,9 @@ void access_log_event(const struct event *event, const struct accounts *before)
         buf_add_hex(&facts, &event->account, sizeof event->account);
     else
         buf_printf(&facts, " room=%s", log_quote(room, sizeof room, event->room));
-    if (event->kind == EVENT_ROLE_SET)
-        buf_printf(&facts, " role=%.*s", (int)event->body.len, event->body.at);
+    if (event->kind == EVENT_ROLE_SET || event->kind == EVENT_SIGN_IN_RULE_SET)
+        buf_printf(&facts, " %s=%.*s", event->kind == EVENT_ROLE_SET ? "role" : "rule",
+                   (int)event->body.len, event->body.at);
     buf_printf(&facts, " number=%" PRIu64 " at=", event->number);
     clock_add_rfc3339(&facts, event->at_ms, false);
     log_each("access changed", "event=%.*s", (int)facts.len, facts.at);

@@ -261,8 +261,10 @@ static void on_passwords(void *owner)
     if (!run->has_run) {
         task_fail(task, 503, "stopping", NULL, "This node is stopping. Try again in a moment.");
     } else if (run->is_wrong) {
-        /* People type passwords into the wrong field, so the login is not logged. */
-        log_warn("wrong password", "address=%.*s", (int)address.len, address.at);
+        /* People type passwords into the wrong field, so only an account's login is logged. */
+        const struct account *account = accounts_find(run->thread->accounts, &task->account);
+        log_warn("wrong password", "address=%.*s login=%s", (int)address.len, address.at,
+                 account == NULL ? "-" : account->login);
         if (task->action->access == ACTION_GUEST)
             task_fail(task, 401, "wrong_password", "password",
                       "The login or the password is wrong.");
