@@ -36,7 +36,7 @@ for (const [name, Kind] of [['oidc-provider', OidcProvider], ['glewlwyd', Glewlw
       const again = visitor();
       assert.equal((await again.enters('kari')).id, me.id);
       const { sessions } = await again.api('sessions');
-      assert.deepEqual(sessions.map(one => Date.parse(one.expires_at) - Date.parse(one.created_at)), [30 * 86_400_000, 30 * 86_400_000]);
+      assert.deepEqual(sessions.map(one => Date.parse(one.expires_at) - Date.parse(one.created_at)), [86_400_000, 86_400_000]);
     });
 
     test('an equal email address or user name takes over no account (superseriousbusiness/gotosocial#917)', async () => {
