@@ -174,7 +174,8 @@ static void tell(const struct restore *restore, const struct data_options *optio
     data_files_tell(&restore->files);
     data_tell_access(restore->cli, restore->has_accounts);
     fputs("A backup has the settings of `livetea config set`, but nothing from /etc/livetea: no\n"
-          "livetea.conf, and neither the file hooks nor oidc-secret.\n", restore->cli->out);
+          "livetea.conf, and neither the file hooks nor oidc-secret.\n",
+          restore->cli->out);
     data_tell_format(restore->cli, restore->head.version);
     data_tell_start(restore->cli, options->data_dir, node);
 }

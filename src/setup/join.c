@@ -15,8 +15,7 @@ int join_receive(struct welcome *welcome, struct buf *bytes, const struct join_t
 {
     int rv = redeem(bytes, token, self, errmsg);
     if (rv != 0 || welcome_read(welcome, buf_slice(bytes))) return rv;
-    errmsg_set(errmsg, "the response of %s is incomplete", token->address);
-    return ERR_DENIED;
+    return errmsg_fail(errmsg, ERR_DENIED, "the response of %s is incomplete", token->address);
 }
 
 int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, const char *port,
@@ -26,9 +25,9 @@ int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, 
     const char *problem = addresses_find(&issuer, address_host(token->address));
     snprintf(out, ADDRESS_MAX + 1, "%s%s", issuer.source, port);
     if (issuer.source[0] != '\0') return 0;
-    errmsg_set(errmsg, "this machine cannot reach %s, which made the token: %s", token->address,
-               problem == NULL ? "it has no route to that network" : problem);
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "this machine cannot reach %s, which made the token: %s",
+                       token->address,
+                       problem == NULL ? "it has no route to that network" : problem);
 }
 
 bool join_was_used(const char *folder, const char *token)
@@ -78,16 +77,15 @@ static int check_secret_file(bool *must_write, const struct config *config,
     snprintf(test, sizeof test, "%s.new", path);
     if (*must_write && file_replace(test, slice_of("")) == 0 && unlink(test) == 0) return 0;
     if (*must_write) {
-        errmsg_set(errmsg, "%s cannot be written: %s", path, strerror(errno));
-        return ERR_CONFIG;
+        return errmsg_fail(errmsg, ERR_CONFIG, "%s cannot be written: %s", path, strerror(errno));
     }
     bool is_right =
         secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
     crypto_forget(&secret, sizeof secret);
     if (is_right) return 0;
-    errmsg_set(errmsg, "%s is not the secret of the token's cluster. Remove node.secret_file",
-               path);
-    return ERR_CONFIG;
+    return errmsg_fail(errmsg, ERR_CONFIG,
+                       "%s is not the secret of the token's cluster. Remove node.secret_file",
+                       path);
 }
 
 static int save(const char *folder, const char *name, struct slice text, struct errmsg *errmsg)
@@ -96,8 +94,7 @@ static int save(const char *folder, const char *name, struct slice text, struct 
     snprintf(path, sizeof path, "%s%s%s", folder, name[0] == '\0' ? "" : "/", name);
     if (text.len == 0 ? unlink(path) == 0 || errno == ENOENT : file_replace(path, text) == 0)
         return 0;
-    errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-    return ERR_IO;
+    return errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
 }
 
 static int join_into(const char *folder, const struct config *config, struct buf *bytes,

@@ -54,7 +54,7 @@ async function signIn(machine) {
   cookie = [...cookiesOf(response), ...cookiesOf(page)].join('; ');
 }
 
-/* Gives the machine a certificate that ends in so many seconds. Returns it. */
+/* Gives the machine a certificate that ends after `seconds`. Returns it. */
 function putCertificate(machine, seconds) {
   const dir = fs.mkdtempSync(path.join(lab, 'own-')), openssl = words => execFileSync('openssl', words.split(' '), { cwd: dir, stdio: 'pipe' });
   const time = later => new Date(Date.now() + later * 1000).toISOString().replace(/[-:T]|\.\d+/g, '');

@@ -10,14 +10,12 @@
 
 int64_t backup_time_load(struct backup_time *file, const struct data_dir *dir)
 {
-    char text[32];
+    LOCAL_BUF(text, 32);
     uint64_t at_ms;
     *file = (struct backup_time){.dir = dir};
     data_dir_path(dir, "last-backup", file->path, sizeof file->path);
-    FILE *stream = fopen(file->path, "re");
-    if (stream == NULL) return 0;
-    struct slice rest = slice_make(text, fread(text, 1, sizeof text, stream));
-    fclose(stream);
+    if (file_load(file->path, &text, NULL) == ERR_NOT_FOUND) return 0;
+    struct slice rest = buf_slice(&text);
     if (slice_to_u64(slice_cut(&rest, '\n'), &at_ms) && at_ms <= INT64_MAX)
         file->at_ms = (int64_t)at_ms;
     else
