@@ -66,12 +66,13 @@ static int explain(const char *url, const struct outgoing_response *response, st
 
 /* Requests a JSON object, which the caller frees. Returns 0, ERR_IO if a later try may work,
  * ERR_CONFIG if our credentials are refused, and else ERR_DENIED. */
-static int fetch(struct json **out, const struct provider_flow *flow, struct slice url,
+static int fetch(struct json **out, const struct provider *provider, struct slice url,
                  struct slice headers, struct slice form, struct errmsg *errmsg)
 {
     struct outgoing_response response = {.is_late = true};
     char *address = mem_string(url.at, url.len);
-    uint64_t now_ms = clock_ms(), left_ms = flow->until_ms > now_ms ? flow->until_ms - now_ms : 0;
+    uint64_t now_ms = clock_ms();
+    uint64_t left_ms = provider->until_ms > now_ms ? provider->until_ms - now_ms : 0;
     struct outgoing_post request = {.url = address,
                                     .headers = headers,
                                     .body = form,
@@ -80,7 +81,8 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
                                         left_ms < TIMEOUT_MS ? (uint32_t)left_ms : TIMEOUT_MS};
     int rv = 0;
     LOCAL_BUF(body, DOCUMENT_MAX);
-    if (left_ms > 0) outgoing_fetch(&request, &response, &body);
+    if (left_ms > 0) outgoing_download(provider->outgoing, &request, &response, &body);
+    if (body.overflowed) response.status = 0;
     if (json_parse(out, buf_slice(&body), NULL) != 0) *out = NULL;
     if (response.status != 200 || json_type(*out) != JSON_T_OBJECT) {
         rv = explain(address, &response, json_text(*out, "error"), errmsg);
@@ -92,10 +94,10 @@ static int fetch(struct json **out, const struct provider_flow *flow, struct sli
     return rv;
 }
 
-static int get(struct json **out, const struct provider_flow *flow, struct slice url,
+static int get(struct json **out, const struct provider *provider, struct slice url,
                struct errmsg *errmsg)
 {
-    return fetch(out, flow, url, slice_of("Accept: application/json\n"), slice_of(""), errmsg);
+    return fetch(out, provider, url, slice_of("Accept: application/json\n"), slice_of(""), errmsg);
 }
 
 /* Only an issuer on this machine may have endpoints without TLS. */
@@ -111,20 +113,17 @@ static int check_metadata(const struct provider *provider, struct errmsg *errmsg
 {
     static const char *const needed[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
     struct slice issuer = slice_first(json_text(provider->metadata, "issuer"), URL_MAX + 1);
-    if (!slice_is(issuer, provider->config->accounts.oidc_issuer)) {
-        errmsg_set(errmsg, "it calls itself \"%.*s\", which differs from accounts.oidc_issuer",
-                   (int)issuer.len, is_visible(issuer) ? issuer.at : "");
-        return ERR_CONFIG;
-    }
+    if (!slice_is(issuer, provider->config->accounts.oidc_issuer))
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "it calls itself \"%.*s\", which differs from accounts.oidc_issuer",
+                           (int)issuer.len, is_visible(issuer) ? issuer.at : "");
     for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
-        if (is_endpoint(provider, json_text(provider->metadata, needed[i]))) continue;
-        errmsg_set(errmsg, "its %s is missing or does not use https", needed[i]);
-        return ERR_CONFIG;
+        if (!is_endpoint(provider, json_text(provider->metadata, needed[i])))
+            return errmsg_fail(errmsg, ERR_CONFIG, "its %s is missing or does not use https",
+                               needed[i]);
     }
-    if (json_text(provider->metadata, "authorization_endpoint").len > ENDPOINT_MAX) {
-        errmsg_set(errmsg, "its authorization_endpoint is too long");
-        return ERR_CONFIG;
-    }
+    if (json_text(provider->metadata, "authorization_endpoint").len > ENDPOINT_MAX)
+        return errmsg_fail(errmsg, ERR_CONFIG, "its authorization_endpoint is too long");
     return 0;
 }
 
@@ -132,23 +131,25 @@ void provider_close(struct provider *provider)
 {
     json_free(provider->metadata);
     json_free(provider->keys);
-    provider->metadata = provider->keys = NULL;
+    if (provider->outgoing != NULL) outgoing_free(provider->outgoing);
+    *provider = (struct provider){.config = provider->config};
 }
 
-static int discover(struct provider *provider, const struct provider_flow *flow,
+/* Begins each half of a sign-in. `must_ask`: a kept discovery document is not enough. */
+static int discover(struct provider *provider, const struct provider_flow *flow, bool must_ask,
                     struct errmsg *errmsg)
 {
     struct slice issuer = slice_from(provider->config->accounts.oidc_issuer);
-    /* Nobody has asked for a silent sign-in, so it must not lead to a provider that is down. */
-    if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < KEPT_MS &&
-        !flow->is_silent)
+    provider->until_ms = flow->until_ms;
+    if (provider->outgoing == NULL && outgoing_new(&provider->outgoing, errmsg) != 0) return ERR_IO;
+    if (provider->metadata != NULL && clock_ms() - provider->metadata_ms < KEPT_MS && !must_ask)
         return 0;
     json_free(provider->metadata);
     if (issuer.at[issuer.len - 1] == '/') issuer.len--;
     LOCAL_BUF(url, REQUEST_MAX);
     buf_add(&url, issuer);
     buf_add(&url, slice_of("/.well-known/openid-configuration"));
-    int rv = get(&provider->metadata, flow, buf_slice(&url), errmsg);
+    int rv = get(&provider->metadata, provider, buf_slice(&url), errmsg);
     if (rv == 0) rv = check_metadata(provider, errmsg);
     if (rv != 0) provider_close(provider);
     provider->metadata_ms = clock_ms();
@@ -160,7 +161,7 @@ int provider_check(const char *issuer, struct errmsg *errmsg)
     struct config *config = mem_new(sizeof *config);
     struct provider provider = {.config = config};
     text_copy(config->accounts.oidc_issuer, URL_MAX + 1, slice_from(issuer));
-    int rv = discover(&provider, &(struct provider_flow){.until_ms = UINT64_MAX}, errmsg);
+    int rv = discover(&provider, &(struct provider_flow){.until_ms = UINT64_MAX}, true, errmsg);
     provider_close(&provider);
     mem_free(config);
     return rv;
@@ -184,7 +185,8 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
                    struct errmsg *errmsg)
 {
     uint8_t challenge[SHA256_SIZE];
-    int rv = discover(provider, flow, errmsg);
+    /* Nobody has asked for a silent sign-in, so it must not lead to a provider that is down. */
+    int rv = discover(provider, flow, flow->is_silent, errmsg);
     if (rv != 0) return rv;
     struct slice endpoint = json_text(provider->metadata, "authorization_endpoint");
     buf_add(url, endpoint);
@@ -196,6 +198,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
     add_field(url, "state", flow->state);
     add_field(url, "nonce", flow->nonce);
     if (flow->is_silent) add_field(url, "prompt", slice_of("none"));
+    if (flow->hint.len > 0) add_field(url, "login_hint", flow->hint);
     crypto_sha256(challenge, &flow->verifier, 1);
     buf_add(url, slice_of("&code_challenge_method=S256&code_challenge="));
     crypto_add_base64url(url, challenge, sizeof challenge);
@@ -217,8 +220,7 @@ static int read_secret(char out[CLIENT_SECRET_MAX], const struct config *config,
     if (file != NULL) (void)fclose(file);
     out[strcspn(out, "\r\n")] = '\0';
     if (out[0] != '\0') return 0;
-    errmsg_set(errmsg, "accounts.oidc_secret_file is empty or cannot be read");
-    return ERR_CONFIG;
+    return errmsg_fail(errmsg, ERR_CONFIG, "accounts.oidc_secret_file is empty or cannot be read");
 }
 
 static void add_basic(struct buf *headers, struct slice id, struct slice secret)
@@ -250,8 +252,8 @@ static int request_tokens(const struct provider *provider, const struct provider
         add_field(&form, "client_id", id);
         if (secret.len > 0) add_field(&form, "client_secret", secret);
     }
-    return fetch(tokens, flow, json_text(provider->metadata, "token_endpoint"), buf_slice(&headers),
-                 buf_slice(&form), errmsg);
+    return fetch(tokens, provider, json_text(provider->metadata, "token_endpoint"),
+                 buf_slice(&headers), buf_slice(&form), errmsg);
 }
 
 /* Sends the secret in a header, and if that is refused, in the form. A client may be registered for
@@ -287,7 +289,7 @@ static int read_claims(struct provider *provider, const struct provider_flow *fl
         id_token_read(claims, token, &wanted, errmsg) == 0)
         return 0;
     json_free(provider->keys);
-    int rv = get(&provider->keys, flow, json_text(provider->metadata, "jwks_uri"), errmsg);
+    int rv = get(&provider->keys, provider, json_text(provider->metadata, "jwks_uri"), errmsg);
     provider->keys_ms = clock_ms();
     wanted.keys = provider->keys;
     return rv == 0 ? id_token_read(claims, token, &wanted, errmsg) : rv;
@@ -295,9 +297,8 @@ static int read_claims(struct provider *provider, const struct provider_flow *fl
 
 /* Many providers give names and groups only here. If that is down, the sign-in fails, or it would
  * seem that the person has no groups. Any other response without them leaves *userinfo NULL. */
-static int read_userinfo(const struct provider *provider, const struct provider_flow *flow,
-                         const struct json *tokens, struct slice subject, struct json **userinfo,
-                         struct errmsg *errmsg)
+static int read_userinfo(const struct provider *provider, const struct json *tokens,
+                         struct slice subject, struct json **userinfo, struct errmsg *errmsg)
 {
     struct slice url = json_text(provider->metadata, "userinfo_endpoint");
     struct slice token = json_text(tokens, "access_token");
@@ -305,7 +306,7 @@ static int read_userinfo(const struct provider *provider, const struct provider_
     LOCAL_BUF(headers, DOCUMENT_MAX);
     buf_printf(&headers, "Accept: application/json\nAuthorization: Bearer %.*s\n", (int)token.len,
                token.at);
-    int rv = fetch(userinfo, flow, url, buf_slice(&headers), slice_of(""), errmsg);
+    int rv = fetch(userinfo, provider, url, buf_slice(&headers), slice_of(""), errmsg);
     if (!slice_equal(json_text(*userinfo, "sub"), subject)) {
         json_free(*userinfo);
         *userinfo = NULL;
@@ -319,6 +320,11 @@ static bool is_true(const struct json *claims, const char *key)
 {
     struct slice text = json_text(claims, key);
     return json_flag(claims, key) || slice_is(text, "true") || slice_is(text, "1");
+}
+
+static bool is_google(const struct config *config)
+{
+    return strcmp(config->accounts.oidc_issuer, "https://accounts.google.com") == 0;
 }
 
 /* These two return NULL if the claims pass the rule, or else which claim fails. */
@@ -337,8 +343,7 @@ static const char *check_domain(const struct config *config, const struct json *
                    ? "email_verified is false"
                    : "email_verified is missing, and xms_edov is not true";
     /* A personal Google account can have an address at work, and keeps it after the job. */
-    bool is_google = strcmp(config->accounts.oidc_issuer, "https://accounts.google.com") == 0;
-    return is_google && json_text(claims, "hd").len == 0 ? "hd is missing" : NULL;
+    return is_google(config) && json_text(claims, "hd").len == 0 ? "hd is missing" : NULL;
 }
 
 static const char *check_group(const struct json *claims, struct slice group)
@@ -352,6 +357,14 @@ static const char *check_rule(const struct config *config, const struct json *cl
 {
     return slice_is(slice_cut(&rule, ':'), "domain") ? check_domain(config, claims, rule)
                                                      : check_group(claims, rule);
+}
+
+/* Okta's token has the address, but only its userinfo says whether that is verified. */
+static bool has_claims(const struct json *claims, const char *key)
+{
+    return json_get(claims, key) != NULL &&
+           (strcmp(key, "email") != 0 || json_get(claims, "email_verified") != NULL ||
+            json_get(claims, "xms_edov") != NULL);
 }
 
 static void judge(struct provider_person *person, const struct config *config,
@@ -368,12 +381,12 @@ static void judge(struct provider_person *person, const struct config *config,
         const char *of_userinfo = check_rule(config, userinfo, rule);
         person->is_allowed |= of_token == NULL || of_userinfo == NULL;
         if (person->is_allowed) return;
-        bool is_in_token = json_get(claims, key) != NULL;
+        bool is_in_token = has_claims(claims, key);
         /* Entra only refers to the groups of somebody who has very many. */
         bool is_elsewhere = json_get(json_get(claims, "_claim_names"), key) != NULL;
         person->is_incomplete |= !is_in_token && (is_elsewhere || lacks_userinfo);
         buf_printf(&reason, "%s%.*s: %s%s", reason.len > 0 ? "; " : "", (int)rule.len, rule.at,
-                   is_in_token ? of_token : of_userinfo,
+                   is_in_token || json_get(userinfo, key) == NULL ? of_token : of_userinfo,
                    is_elsewhere ? ", and named in _claim_names" : "");
     }
     if (!person->is_allowed && !person->has_rules) buf_printf(&reason, "oidc_allow is invited");
@@ -413,6 +426,7 @@ void provider_describe(struct provider_person *person, const struct config *conf
     judge(person, config, claims, userinfo, lacks_userinfo);
     identify(person->identity, former[0] != '\0' ? former : issuer, claims);
     identify(person->alias, issuer, claims);
+    suggest(person->hint, json_text(claims, is_google(config) ? "sub" : "login_hint"));
     suggest(person->name, json_text(claims, "name"));
     suggest(person->name, json_text(userinfo, "name"));
     suggest_login(person->login, json_text(claims, "preferred_username"));
@@ -426,21 +440,16 @@ int provider_finish(struct provider *provider, const struct provider_flow *flow,
                     struct provider_person *person, struct errmsg *errmsg)
 {
     struct json *tokens = NULL, *claims = NULL, *userinfo = NULL;
-    if (flow->issuer.len > 0 && !slice_is(flow->issuer, provider->config->accounts.oidc_issuer)) {
-        errmsg_set(errmsg, "the response is from another issuer"); /* RFC 9207 */
-        return ERR_DENIED;
-    }
-    int rv = discover(provider, flow, errmsg);
+    /* RFC 9207 */
+    if (flow->issuer.len > 0 && !slice_is(flow->issuer, provider->config->accounts.oidc_issuer))
+        return errmsg_fail(errmsg, ERR_DENIED, "the response is from another issuer");
+    int rv = discover(provider, flow, false, errmsg);
     if (rv == 0 && flow->issuer.len == 0 &&
-        json_to_bool(json_get(provider->metadata, "authorization_response_iss_parameter_supported"),
-                     false)) {
-        errmsg_set(errmsg, "the response does not name its issuer");
-        rv = ERR_DENIED;
-    }
+        json_flag(provider->metadata, "authorization_response_iss_parameter_supported"))
+        rv = errmsg_fail(errmsg, ERR_DENIED, "the response does not name its issuer");
     if (rv == 0) rv = exchange(provider, flow, &tokens, errmsg);
     if (rv == 0) rv = read_claims(provider, flow, tokens, &claims, errmsg);
-    if (rv == 0)
-        rv = read_userinfo(provider, flow, tokens, json_text(claims, "sub"), &userinfo, errmsg);
+    if (rv == 0) rv = read_userinfo(provider, tokens, json_text(claims, "sub"), &userinfo, errmsg);
     bool lacks_userinfo =
         userinfo == NULL && json_get(provider->metadata, "userinfo_endpoint") != NULL;
     if (rv == 0) provider_describe(person, provider->config, claims, userinfo, lacks_userinfo);

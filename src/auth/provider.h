@@ -9,9 +9,13 @@
 #include "config/config.h"
 
 struct json;
+struct outgoing;
 
 struct provider {
     const struct config *config;
+    /* Keeps the connections: each new one costs a reading of all trusted certificates. */
+    struct outgoing *outgoing;
+    uint64_t until_ms;     /* of the present flow */
     struct json *metadata; /* its discovery document, or NULL */
     uint64_t metadata_ms;  /* when that was fetched */
     struct json *keys;     /* its public keys, or NULL */
@@ -21,6 +25,7 @@ struct provider {
 struct provider_flow { /* one sign-in */
     struct slice redirect_uri, state, nonce, verifier;
     struct slice code, issuer; /* what the browser brings back; `issuer` may be empty */
+    struct slice hint;         /* for a silent one: see struct provider_person; may be empty */
     uint64_t until_ms;         /* of clock_ms; no request lasts longer */
     bool is_silent;            /* the provider must not show a page: prompt=none */
 };

@@ -24,6 +24,9 @@ struct provider_person { /* whom an OpenID provider has named */
      * is set. `alias` has the present issuer, for people who joined before it was set. */
     char identity[2 * SHA256_SIZE + 1], alias[2 * SHA256_SIZE + 1];
     char login[PROVIDER_NAME_MAX + 1], name[PROVIDER_NAME_MAX + 1]; /* suggestions; may be empty */
+    /* An opaque login_hint, or empty. Without it, Google and Entra renew no session silently in a
+     * browser that has several of their accounts. */
+    char hint[PROVIDER_NAME_MAX + 1];
     bool is_allowed;      /* accounts.oidc_allow lets them in without an invitation */
     bool has_rules;       /* that setting lists domains or groups */
     bool is_incomplete;   /* the provider has withheld a claim that a rule needs */

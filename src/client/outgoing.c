@@ -173,7 +173,8 @@ void outgoing_download(struct outgoing *outgoing, const struct outgoing_post *re
     if (message != NULL) result = message->data.result;
     *response = (struct outgoing_response){
         .status = result == CURLE_OK || body->overflowed ? easy_status(transfer->easy) : 0,
-        .retry_after_s = retry_after_s_of(transfer)};
+        .retry_after_s = retry_after_s_of(transfer),
+        .is_late = result == CURLE_OPERATION_TIMEDOUT};
     if (response->status == 0) explain(&response->error, transfer, result);
     transfer_end(outgoing, transfer);
 }

@@ -14,7 +14,7 @@ struct outgoing_response {
     int status;             /* 0 = no response arrived */
     uint64_t retry_after_s; /* from the header Retry-After; 0 = it is missing or in the past */
     struct errmsg error;    /* the cause, if no response arrived */
-    bool is_late;           /* timeout_ms has passed; only outgoing_fetch sets this */
+    bool is_late;           /* timeout_ms has passed; not set for on_response */
     struct slice reason;    /* untrusted; see reason_header. Valid during on_response */
 };
 

@@ -32,6 +32,7 @@ enum {
 
 static const char shared_name[] = "livetea-oidc";   /* release 0.3.0 knows only this cookie */
 static const char tried_name[] = "livetea-renewal"; /* has the time of the last silent try */
+static const char hint_name[] = "livetea-hint";     /* has the login_hint of the last sign-in */
 
 struct trip {
     struct form_page *page;
@@ -160,6 +161,13 @@ static void forget_cookie(struct trip *trip)
     site_end_cookie(trip->page->ctx, "/-/oidc", 0);
 }
 
+static void keep_hint(struct request_context *ctx, struct slice hint)
+{
+    buf_printf(&ctx->headers, "Set-Cookie: %s=", hint_name);
+    text_escape_url(&ctx->headers, hint);
+    site_end_cookie(ctx, "/-/sign-in", hint.len == 0 ? 0 : (int)(SESSION_MS / 1000));
+}
+
 static bool read_cookie(struct trip *trip)
 {
     struct slice state = params_get(&trip->page->query, "state");
@@ -279,6 +287,10 @@ void oidc_begin(struct form_page *page, const struct oidc_wish *wish)
     struct trip *trip = trip_new(page);
     page->task = NULL; /* it is freed before the provider answers */
     make_state(trip, wish);
+    struct slice hint = http_cookie_get(page->request, hint_name);
+    if (wish->is_silent && text_unescape_url(&page->text, hint, false))
+        trip->flow.hint = slice_first(form_page_keep(page), PROVIDER_NAME_MAX);
+    buf_reset(&page->text);
     ask(trip, run_begin, on_begun);
 }
 
@@ -343,6 +355,7 @@ static void on_finished(void *owner)
     }
     params_read_form(&task->params, buf_slice(&trip->cookie)); /* for "link", "keep" and "new" */
     forget_cookie(trip);
+    keep_hint(page->ctx, slice_from(trip->person.hint));
     trip_free(trip);
     oidc_let_in(page, task);
 }

@@ -241,7 +241,8 @@ describe('a rule that has covered somebody', { skip }, () => {
   });
 
   test('300 people sign in within 30 s, from one address, although each request to the provider takes 200 ms', async () => {
-    let keys = 0;
+    let keys = 0, connections = 0;
+    team.provider.server.on('connection', () => connections++);
     const slow = value => pause(200).then(() => value);
     team.provider.faults = { claims: given => ({ ...given, groups: ['chat'] }), metadata: slow, token: slow, userinfo: slow,
       keys: value => { keys++; return slow(value); } };
@@ -252,6 +253,7 @@ describe('a rule that has covered somebody', { skip }, () => {
     }));
     assert.deepEqual(new Set(statuses), new Set([303]));
     assert.ok(keys <= 16, `the keys were fetched ${keys} times`);
+    assert.ok(connections < 300, `${connections} connections, each of which would need a TLS handshake`);
   });
 });
 
@@ -377,6 +379,18 @@ describe('a lapsed session', { skip: needsClock }, () => {
     assert.equal((await read()).status, 401);
     assert.equal((await kari.open('/lobby')).path, '/lobby');
     assert.equal((await read()).value.session, session);
+  });
+
+  test('names its account to the provider, in case the browser has several there', async t => {
+    const team = new Team(), hint = 'O.CiQ+a/b; c==';
+    await team.start(StandIn);
+    t.after(() => team.stop());
+    team.provider.faults = { claims: given => ({ ...given, login_hint: hint }) };
+    const kari = new Person(team), hintIn = answer => new URL(answer.headers.location).searchParams.get('login_hint');
+    await kari.enters('kari', kari.begin(await team.invite()));
+    await team.configure({ env: shifted('+3d') });
+    assert.equal(hintIn(await kari.send(`${team.url}/-/sign-in`)), hint);
+    assert.equal(hintIn(await kari.begin()), null, 'at the form, the person chooses');
   });
 
   test('of glewlwyd, which refuses prompt=none without an earlier ID token, renews at the form', { skip: Glewlwyd.problem }, async t => {

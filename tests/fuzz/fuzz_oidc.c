@@ -1,5 +1,5 @@
-/* The responses of an OpenID provider during one sign-in. This file replaces outgoing_fetch, so
- * nothing is sent anywhere.
+/* The responses of an OpenID provider during one sign-in. This file replaces client/outgoing.c,
+ * so nothing is sent anywhere.
  *
  * The first line has the claims of an ID token. Each further line is a response, "STATUS BODY":
  * discovery, tokens, keys, userinfo. In a body, %T is the signed token, and %K its public key.
@@ -33,9 +33,22 @@ static void add_with_token(struct buf *out, struct slice text)
     cjose_header_release(header);
 }
 
-void outgoing_fetch(const struct outgoing_post *request, struct outgoing_response *response,
-                    struct buf *body)
+int outgoing_new(struct outgoing **out, struct errmsg *errmsg)
 {
+    (void)errmsg;
+    *out = NULL;
+    return 0;
+}
+
+void outgoing_free(struct outgoing *outgoing)
+{
+    (void)outgoing;
+}
+
+void outgoing_download(struct outgoing *outgoing, const struct outgoing_post *request,
+                       struct outgoing_response *response, struct buf *body)
+{
+    (void)outgoing;
     struct slice line = slice_cut(&mock.responses, '\n'), headers = request->headers;
     uint64_t status = 0;
     FUZZ_HOLDS(slice_starts(slice_from(request->url), slice_of("https://")));

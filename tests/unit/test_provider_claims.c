@@ -41,7 +41,7 @@ static void each_refusal_names_its_claim(void **state)
         {OTHER, "domain:example.com", "{" GINA ",\"xms_edov\":false}",
          "domain:example.com: email_verified is missing, and xms_edov is not true"},
         {OTHER, "domain:example.com", "{}", "domain:example.com: email is missing"},
-        /* Okta, and Keycloak with full paths */
+        /* Keycloak, also with full paths, and the userinfo of Okta */
         {OTHER, "domain:example.com", "{" GINA ",\"email_verified\":true}", ""},
         {OTHER, "group:chat", "{\"groups\":[\"Everyone\",\"chat\"]}", ""},
         {OTHER, "group:chat", "{\"groups\":[\"/chat\"]}", "group:chat: groups lacks it"},
@@ -74,6 +74,33 @@ static void a_withheld_claim_proves_nothing(void **state)
     assert_false(describe(OTHER, "group:chat", "{\"groups\":[]}", true).is_incomplete);
 }
 
+/* In the code flow, Okta's ID token has the address, but not email_verified. */
+static void userinfo_completes_a_thin_token(void **state)
+{
+    static struct config config = {.accounts.oidc_allow = "domain:example.com"};
+    struct provider_person person;
+    struct json *token, *userinfo;
+    (void)state;
+    assert_int_equal(json_parse(&token, slice_of("{" GINA "}"), NULL), 0);
+    assert_int_equal(json_parse(&userinfo, slice_of("{" GINA ",\"email_verified\":false}"), NULL),
+                     0);
+    provider_describe(&person, &config, token, userinfo, false);
+    json_free(token);
+    json_free(userinfo);
+    assert_string_equal(person.reason.text, "domain:example.com: email_verified is false");
+    assert_false(person.is_incomplete);
+    assert_true(describe(OTHER, "domain:example.com", "{" GINA "}", true).is_incomplete);
+}
+
+static void only_google_takes_the_subject_as_a_hint(void **state)
+{
+    (void)state;
+    struct provider_person person = describe(GOOGLE, "everybody", "{\"sub\":\"1076\"}", false);
+    assert_string_equal(person.hint, "1076");
+    person = describe(OTHER, "everybody", "{\"sub\":\"1076\"}", false);
+    assert_string_equal(person.hint, "");
+}
+
 static void a_name_without_latin_letters_suggests_no_login(void **state)
 {
     const char *claims = "{\"preferred_username\":\"иван\",\"email\":\"ivan@example.com\"}";
@@ -87,6 +114,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_refusal_names_its_claim),
         cmocka_unit_test(a_withheld_claim_proves_nothing),
+        cmocka_unit_test(userinfo_completes_a_thin_token),
+        cmocka_unit_test(only_google_takes_the_subject_as_a_hint),
         cmocka_unit_test(a_name_without_latin_letters_suggests_no_login),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
