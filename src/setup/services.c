@@ -151,15 +151,11 @@ static bool put_members(struct setup *setup)
 /* deploy/debian/postinst does the same on machines that an earlier release has set up. */
 static bool put_caddy_restart(struct setup *setup)
 {
-    struct errmsg errmsg;
     unsigned changes = setup->changes;
-    LOCAL_BUF(text, SETUP_FILE_MAX);
     if (!setup->is_dry_run && mkdir(CADDY_UNIT_FOLDER, 0755) == 0)
         (void)chmod(CADDY_UNIT_FOLDER, 0755);
-    bool is_put =
-        file_load("/usr/share/livetea/caddy-restart.conf", &text, &errmsg) == 0 || setup->is_dry_run
-            ? setup_put(setup, CADDY_UNIT_FOLDER "/livetea.conf", buf_slice(&text), READ_BY_ALL)
-            : setup_fail(setup, "%s. Install the package again.", errmsg.text);
+    bool is_put = setup_put(setup, CADDY_UNIT_FOLDER "/livetea.conf",
+                            setup_built_in("caddy-restart.conf"), READ_BY_ALL);
     return is_put && (setup->changes == changes || setup_systemctl(setup, "daemon-reload"));
 }
 
