@@ -476,6 +476,35 @@ static void log_readers(const struct config *config, const struct trusted_networ
                  "hint=\"add other readers, such as Prometheus, to http.inside\"");
 }
 
+static int start_web(struct server *server, const struct trusted_networks *trusted,
+                     struct errmsg *errmsg)
+{
+    const struct config *config = server->config;
+    log_readers(config, trusted);
+    server->web_count = config->http.threads;
+    for (uint32_t i = 0; i < server->web_count; i++) {
+        struct web_thread_options web = {.config = config,
+                                         .number = (int)i,
+                                         .domain = domain_thread_mailbox(server->domain),
+                                         .files = files_thread_mailbox(server->files),
+                                         .push = push_thread_mailbox(server->push),
+                                         .main = &server->mailbox,
+                                         .store = server->event_store,
+                                         .secret = &server->secret,
+                                         .zones = server->zones,
+                                         .search_filter = search_thread_filter(server->search),
+                                         .drained = &server->drained};
+        int rv = web_thread_start(&server->web[i], &web, errmsg);
+        if (rv != 0) return rv;
+        server->apis[i] =
+            api_new(server->web[i], trusted, &server->secret, &server->nonces, &server->services);
+        struct conn_handler handler = api_handler(server->apis[i]);
+        rv = web_thread_listen(server->web[i], &handler, errmsg);
+        if (rv != 0) return rv;
+    }
+    return 0;
+}
+
 static int start_threads(struct server *server, struct errmsg *errmsg)
 {
     const struct config *config = server->config;
@@ -511,30 +540,8 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
     if (rv == 0) rv = sign_in_services_start(&server->services, errmsg);
     if (rv == 0) rv = webhooks_start(&server->webhooks, server->event_store, errmsg);
     if (rv == 0) rv = use_generation(server, errmsg);
+    if (rv == 0) rv = start_web(server, &trusted, errmsg);
     if (rv != 0) return rv;
-
-    log_readers(config, &trusted);
-    server->web_count = config->http.threads;
-    for (uint32_t i = 0; i < server->web_count; i++) {
-        struct web_thread_options web = {.config = config,
-                                         .number = (int)i,
-                                         .domain = domain_box,
-                                         .files = files_thread_mailbox(server->files),
-                                         .push = push_thread_mailbox(server->push),
-                                         .main = &server->mailbox,
-                                         .store = server->event_store,
-                                         .secret = &server->secret,
-                                         .zones = server->zones,
-                                         .search_filter = search_thread_filter(server->search),
-                                         .drained = &server->drained};
-        rv = web_thread_start(&server->web[i], &web, errmsg);
-        if (rv != 0) return rv;
-        server->apis[i] =
-            api_new(server->web[i], &trusted, &server->secret, &server->nonces, &server->services);
-        struct conn_handler handler = api_handler(server->apis[i]);
-        rv = web_thread_listen(server->web[i], &handler, errmsg);
-        if (rv != 0) return rv;
-    }
     domain_thread_web(server->domain, server->web, server->web_count);
 
     rv = store_thread_start(&server->store, server->event_store, domain_box, errmsg);
@@ -555,14 +562,15 @@ static void load_zones(struct server *server)
 {
     struct errmsg errmsg = {{0}};
     int rv = zones_load(&server->zones, NULL, &errmsg);
-    if (rv != 0)
+    if (rv != 0) {
         log_warn(
             "no time zones",
             "reason=\"%s\" note=\"messages from before or after a change of the clock are shown an "
             "hour off\" hint=\"install tzdata, then restart\"",
             errmsg.text);
-    else if (errmsg.text[0] != '\0')
+    } else if (errmsg.text[0] != '\0') {
         log_warn("a time zone is missing", "reason=\"%s\"", errmsg.text);
+    }
 }
 
 static void on_pool(uv_work_t *work)

@@ -546,11 +546,9 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
 int chat_take(struct chat *chat, const struct event *event, struct errmsg *errmsg)
 {
     const char *wrong = not_the_next(chat, room_or_empty(chat, event->room), event);
-    if (wrong != NULL) {
-        errmsg_set(errmsg, "event %" PRIu64 " does not continue the history: %s", event->number,
-                   wrong);
-        return ERR_DATA;
-    }
+    if (wrong != NULL)
+        return errmsg_fail(errmsg, ERR_DATA, "event %" PRIu64 " does not continue the history: %s",
+                           event->number, wrong);
     take_up(chat, event);
     dedup_add(&chat->window, event->number, &event->id, event_content(event));
     return 0;

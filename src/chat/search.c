@@ -200,10 +200,9 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
     char copy[SEARCH_BYTES_MAX];
     const char *wrong = NULL;
     *search = (struct search){.since_ms = INT64_MIN, .until_ms = INT64_MAX};
-    if (text.len > SEARCH_BYTES_MAX || !text_valid(text)) {
-        errmsg_set(errmsg, "Search for at most %d bytes of text.", (int)SEARCH_BYTES_MAX);
-        return ERR_FORMAT;
-    }
+    if (text.len > SEARCH_BYTES_MAX || !text_valid(text))
+        return errmsg_fail(errmsg, ERR_FORMAT, "Search for at most %d bytes of text.",
+                           (int)SEARCH_BYTES_MAX);
     text = slice_trim(with_plain_signs(copy, text));
     for (; text.len > 0 && wrong == NULL; text = slice_trim(text)) {
         enum filter filter = take_filter(search, &text);
@@ -257,8 +256,8 @@ int search_set_reader(struct search *search, const struct sender_id *reader,
     if (sign == 0) {
         card = catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
     } else if (!find_direct(&card, catalog, accounts, reader, slice_skip(search->room, sign))) {
-        errmsg_set(errmsg, "After in:@, write a login, or a name that exactly one person has.");
-        return ERR_FORMAT;
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "After in:@, write a login, or a name that exactly one person has.");
     }
     if (card != NULL) search->room = card->key;
     search->accounts = accounts;

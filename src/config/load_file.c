@@ -242,18 +242,17 @@ static int check_text(const char *path, struct slice text, struct errmsg *errmsg
 {
     const char *encoding = encoding_foreign(text);
     int line = 1;
-    if (encoding != NULL) {
-        errmsg_set(errmsg, "%s: it is %s text; save it as UTF-8", path, encoding);
-        return ERR_CONFIG;
-    }
+    if (encoding != NULL)
+        return errmsg_fail(errmsg, ERR_CONFIG, "%s: it is %s text; save it as UTF-8", path,
+                           encoding);
     for (size_t i = 0; i < text.len; i++) {
         unsigned char byte = (unsigned char)text.at[i];
         bool is_end = byte == '\r' && i + 1 < text.len && text.at[i + 1] == '\n';
         if (byte == '\n') line++;
         if ((byte >= ' ' && byte != 0x7f) || byte == '\t' || byte == '\n' || is_end) continue;
-        errmsg_set(errmsg, "%s:%d: not a text file: it contains the control character 0x%02x", path,
-                   line, byte);
-        return ERR_CONFIG;
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "%s:%d: not a text file: it contains the control character 0x%02x", path,
+                           line, byte);
     }
     return 0;
 }

@@ -59,10 +59,9 @@ static int add_line(struct secret *secret, struct slice line, const char *path,
     if (line.len > SECRET_MAX) problem = "is longer than 256 characters";
     if (secret->count == SECRETS_MAX)
         problem = "is one too many: at most two lines are allowed, the newest first";
-    if (problem != NULL) {
-        errmsg_set(errmsg, "%s: secret %zu %s", path, secret->count + 1, problem);
-        return ERR_FORMAT;
-    }
+    if (problem != NULL)
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s: secret %zu %s", path, secret->count + 1,
+                           problem);
     memcpy(secret->bytes[secret->count], line.at, line.len);
     secret->lens[secret->count++] = line.len;
     return 0;
@@ -72,10 +71,9 @@ static int parse(struct secret *secret, struct slice text, const char *path, str
 {
     const char *encoding = encoding_foreign(text);
     *secret = (struct secret){0};
-    if (encoding != NULL) {
-        errmsg_set(errmsg, "%s: it is %s text; save it as UTF-8", path, encoding);
-        return ERR_FORMAT;
-    }
+    if (encoding != NULL)
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s: it is %s text; save it as UTF-8", path,
+                           encoding);
     text = encoding_skip_mark(text);
     while (text.len > 0) {
         struct slice line = slice_cut(&text, '\n');
@@ -86,8 +84,7 @@ static int parse(struct secret *secret, struct slice text, const char *path, str
         if (rv != 0) return rv;
     }
     if (secret->count > 0) return 0;
-    errmsg_set(errmsg, "%s: contains no secret", path);
-    return ERR_FORMAT;
+    return errmsg_fail(errmsg, ERR_FORMAT, "%s: contains no secret", path);
 }
 
 /* Permissions that others must not have. If root owns the file, systemd or an orchestrator gave it

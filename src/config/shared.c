@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/options.h"
+#include "base/text.h"
 #include "config/load.h"
 
 enum { PATH_SIZE = CONFIG_PATH_MAX + 32, ERRORS_MAX = 4096 };
@@ -132,7 +133,7 @@ void shared_take(struct config *config, const struct config *wanted, bool is_sta
         if (problem != NULL && report->problem[0] == '\0')
             snprintf(report->problem, sizeof report->problem, "%s the shared %s.", problem, name);
     }
-    snprintf(report->values, sizeof report->values, "%.*s", (int)values.len, values.at);
+    text_copy(report->values, sizeof report->values, buf_slice(&values));
     mem_free(defaults);
 }
 
@@ -144,7 +145,7 @@ static int check_name(struct slice name, struct errmsg *errmsg)
     const char *known[CONFIG_SETTINGS_MAX] = {NULL}, *nearest = NULL;
     int place = settings_named(name);
     if (place >= 0 && settings[place].sharing >= SHARE_AT_START) return 0;
-    snprintf(typed, sizeof typed, "%.*s", (int)name.len, name.len == 0 ? "" : name.at);
+    text_copy(typed, sizeof typed, name);
     for (size_t i = 0; i < settings_with_secrets; i++) {
         known[i] = setting_name(&settings[i], names[i]);
         if (place < 0 ? slice_is(name, settings[i].key)
