@@ -129,6 +129,8 @@ static int load_all(struct config *config, const struct config_input *input, str
         *config = (struct config){.file = ""};
         memcpy(config->is_ignored, is_ignored, sizeof is_ignored);
         read_all(&load, input);
+        load_derive_paths(&load, true);
+        load_shared(&load);
         load_complete(&load, errors->len > before);
         if (errors->len == before && !errors->overflowed) return 0;
         if (!ignore_more(&load, is_ignored)) return ERR_CONFIG;
@@ -165,7 +167,6 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
     LOCAL_BUF(errors, REPORT_MAX);
     LOCAL_BUF(warnings, REPORT_MAX);
     struct load load = {.config = config, .errors = &errors, .warnings = &warnings, .last = -1};
-    load.shared = slice_of(""); /* they name no file */
     read_all(&load, input);
     load_derive_paths(&load, false);
     int rv = errors.len > 0 ? ERR_CONFIG : 0;

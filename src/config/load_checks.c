@@ -121,7 +121,6 @@ void load_derive_paths(struct load *load, bool is_starting)
         if (problem != NULL) buf_printf(load->errors, "STATE_DIRECTORY: %s\n", problem);
     }
     derive_joined(load);
-    load_shared(load);
     derive_secret(load, credentials, is_starting && is_lone(config));
     derive_copy(config->node.hooks_file, credentials, "hooks");
     derive_copy(config->accounts.oidc_secret_file, credentials, "oidc-secret");
@@ -359,7 +358,6 @@ void load_complete(struct load *load, bool has_errors)
 {
     size_t before = load->errors->len;
     derive_name(load);
-    load_derive_paths(load, true);
     derive_url(load);
     derive_threads(load->config);
     /* After invalid values, these checks would only report consequences. */
