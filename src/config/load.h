@@ -57,6 +57,6 @@ void load_file(struct load *load, const char *path, bool is_wanted);
 /* Derives the paths of the data directory and the secret. If the secret is missing, a node that
  * `is_starting` alone can create one. Adds the settings that came with a join token. */
 void load_derive_paths(struct load *load, bool is_starting);
-/* Derives all settings that are left empty. Unless there were errors, also checks how the settings
+/* Derives the other settings that are left empty. Unless there were errors, also checks how all
  * fit together. */
 void load_complete(struct load *load, bool has_errors);
