@@ -50,7 +50,7 @@ install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor
 install(FILES ${manual}/livetea.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
 install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog.Debian.gz
-    docs/accounts.md docs/backups.md docs/bots.md docs/by-hand.md docs/containers.md
+    docs/accounts.md docs/any-linux.md docs/backups.md docs/bots.md docs/by-hand.md docs/containers.md
     docs/deleting.md docs/files.md docs/guide.md docs/hooks.md docs/http-api.md docs/markup.md
     docs/notifications.md docs/openapi.yaml docs/operations.md docs/proxies.md docs/rooms.md
     docs/scaling.md docs/slack.md docs/using.md
