@@ -101,6 +101,10 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
         return;
     }
     node_sync_members(node, clock_ms()); /* it may have become a member just now */
+    if (!node_met(node, id, self)) {
+        link_close(link);
+        return;
+    }
     if (kind == LINK_FILES) {
         handler->on_file_link(handler->owner, id, link);
         return;
@@ -110,7 +114,8 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
         return;
     }
     /* A new leader may not be in our list of members yet, but raft must be able to answer it. */
-    if (strlen(self) < SELF_SIZE) mesh_add(node->raft_links, id, self);
+    bool is_stranger = heartbeats_know(&node->heartbeats, id) == NULL;
+    if (is_stranger && strlen(self) < SELF_SIZE) mesh_add(node->raft_links, id, self);
     mesh_accept(node->raft_links, id, link);
 }
 

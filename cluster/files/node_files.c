@@ -46,6 +46,6 @@ void node_files_view(const struct node *node, struct files_view *view)
         member->id = list->servers[i].id;
         member->is_voter = list->servers[i].role == RAFT_VOTER;
         member->is_up = member->id == node->id || (other != NULL && neighbour_is_up(other));
-        snprintf(member->self, sizeof member->self, "%s", list->servers[i].address);
+        node_member_self(member->self, node, &list->servers[i]);
     }
 }

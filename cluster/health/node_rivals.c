@@ -50,12 +50,12 @@ static void note_asker(struct node *node, const char *self)
               self);
 }
 
-static bool has_member_at(const struct node *node, const char *address)
+static const struct neighbour *member_at(const struct node *node, const char *address)
 {
-    const struct raft_configuration *list = &node->raft.configuration;
-    for (unsigned i = 0; i < list->n; i++)
-        if (strcmp(self_address(list->servers[i].address), address) == 0) return true;
-    return false;
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        if (strcmp(node->heartbeats.neighbours[i].address, address) == 0)
+            return &node->heartbeats.neighbours[i];
+    return NULL;
 }
 
 void node_rival_asked(struct node *node, const struct membership_question *question,
@@ -63,9 +63,10 @@ void node_rival_asked(struct node *node, const struct membership_question *quest
 {
     if (question->joined == 0) return; /* a founder whose cluster has not formed */
     note_asker(node, question->self);
-    response->claims_history = node->leadership.leader != 0 &&
-                               !has_member_at(node, self_address(question->self)) &&
-                               first_digest(node, &response->first_digest);
+    const char *address = self_address(question->self);
+    bool is_ours = member_at(node, address) != NULL || !strcmp(address, node->options.advertise);
+    response->claims_history =
+        node->leadership.leader != 0 && !is_ours && first_digest(node, &response->first_digest);
 }
 
 bool node_has_rival(const struct node *node)
@@ -76,14 +77,6 @@ bool node_has_rival(const struct node *node)
 }
 
 /* ---- an old member ---- */
-
-static const struct neighbour *member_at(const struct node *node, const char *address)
-{
-    for (size_t i = 0; i < node->heartbeats.count; i++)
-        if (strcmp(node->heartbeats.neighbours[i].address, address) == 0)
-            return &node->heartbeats.neighbours[i];
-    return NULL;
-}
 
 void node_rival_responded(struct node *node, const char *address,
                           const struct membership_response *response)

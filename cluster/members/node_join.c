@@ -22,7 +22,7 @@ enum {
     FORMING_ASKS_MS = 2000,            /* between two questions while forming */
     FORMING_SOON_MS = 30 * 1000,       /* until a forming node asks more rarely */
     FORMING_RARELY_MS = 15 * 1000,     /* between two of these later questions */
-    LEADER_ASKS_MS = 5000,             /* between two questions of a leader */
+    LEADER_ASKS_MS = 5000,             /* between two questions of a leader, or to it */
     STRAY_LOG_MS = 30 * 1000           /* between two log lines about questions from non-members */
 };
 
@@ -210,6 +210,17 @@ static void ask_unlinked(struct node *node, uint64_t now_ms)
     }
 }
 
+/* The leader may know the new address of a member that this node does not hear. */
+static void ask_leader(struct node *node, uint64_t now_ms)
+{
+    const struct neighbour *leader = heartbeats_know(&node->heartbeats, node->leadership.leader);
+    for (size_t i = 0; leader != NULL && i < node->heartbeats.count; i++) {
+        if (neighbour_is_up(&node->heartbeats.neighbours[i])) continue;
+        node->asking->asked_ms = now_ms;
+        ask_one(node->asking, leader->address);
+    }
+}
+
 static void ask_refusing(struct node *node, uint64_t now_ms)
 {
     struct mesh_peer_status link;
@@ -302,6 +313,17 @@ static void on_response_forming(struct node *node, const char *where,
     }
 }
 
+/* If two members have both moved, neither finds the other. The response may have the address. */
+static void ask_moved(struct node *node, const struct membership_response *response)
+{
+    for (size_t i = 0; i < response->members_count; i++) {
+        struct neighbour *other = heartbeats_find(&node->heartbeats, response->members[i].id);
+        const char *address = self_address(response->members[i].self);
+        if (other == NULL || neighbour_is_up(other) || !strcmp(other->address, address)) continue;
+        if (is_due(&other->asked_ms, clock_ms(), ASK_EVERY_MS)) ask_one(node->asking, address);
+    }
+}
+
 static void on_response_member(struct node *node, const char *where,
                                const struct membership_response *response)
 {
@@ -318,6 +340,7 @@ static void on_response_member(struct node *node, const char *where,
         node_rival_responded(node, where, response);
     }
     if (!is_ours) return;
+    ask_moved(node, response);
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
     if (response->verdict == MEMBERSHIP_ADMITTED && is_lost) node_take_told(node, response);
@@ -387,7 +410,7 @@ static void fill_response(const struct node *node, struct membership_response *r
         struct listed_member *member = &response->members[response->members_count++];
         *member = (struct listed_member){.id = list->servers[i].id,
                                          .role = (uint8_t)list->servers[i].role};
-        snprintf(member->self, sizeof member->self, "%s", list->servers[i].address);
+        node_member_self(member->self, node, &list->servers[i]);
     }
 }
 
@@ -440,6 +463,8 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     ask_back(node, &question);
     fill_response(node, &response);
     membership_judge(&response, &question);
+    if (response.verdict == MEMBERSHIP_ADMITTED && question.joined > 0)
+        (void)node_met(node, question.id, question.self);
     bool is_new = !cluster_id_is_set(question.cluster);
     bool may_come = response.index > 0 && !membership_is_too_old(&response, &question);
     if (is_new && response.verdict == MEMBERSHIP_WAIT && may_come) {
@@ -539,6 +564,7 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     bool leads = node->phase == NODE_RUNNING && node_leads(node);
     if (leads && since_ms >= LEADER_ASKS_MS) ask_unlinked(node, now_ms);
     if (node->phase != NODE_RUNNING) return;
+    if (!is_lost && since_ms >= LEADER_ASKS_MS) ask_leader(node, now_ms);
     ask_refusing(node, now_ms);
     node_rivals_tick(node, is_lost, now_ms);
 }

@@ -11,6 +11,8 @@
  *               the responses show the difference.
  *   leading     the members to which there is no link. A leader that runs on an old copy of its
  *               directory, from when it was alone, finds out this way.
+ *   following   the leader, while a member is silent. If a response has another address for a
+ *               silent member, any node asks there, too (node_members.h).
  *   rejected     every ASK_EVERY_MS, the members that accept a connection but reject the link.
  *               Another cluster may run at their address (node_rivals.h).
  *

@@ -1,13 +1,17 @@
 #include "cluster/members/node_members.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/log.h"
+#include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
 enum { UNCOMMITTED_MS = 5000 }; /* until a list that is not committed is logged */
+enum { ADDRESSES_BYTES_MAX = 2 * MEMBERS_MAX * (SELF_SIZE + 32) };
 
 /* Splits "name=host:port". Returns false if it is invalid. */
 static bool split(const char *self, char name[NODE_NAME_MAX + 1], const char **address)
@@ -49,6 +53,82 @@ uint64_t node_joined(const struct node *node)
     return joined;
 }
 
+/* ---- addresses ---- */
+
+void node_member_self(char out[SELF_SIZE], const struct node *node,
+                      const struct raft_server *server)
+{
+    const struct neighbour *other = heartbeats_know(&node->heartbeats, server->id);
+    if (other != NULL)
+        snprintf(out, SELF_SIZE, "%s=%s", other->name, other->address);
+    else
+        snprintf(out, SELF_SIZE, "%s", server->id == node->id ? node->self : server->address);
+}
+
+/* A node without cluster.advertise gives the address on which it listens. That may be a wildcard
+ * or a loopback address, while the others reach it at the known one. */
+static bool is_new_address(struct peer *peer, const struct neighbour *other, struct slice self)
+{
+    struct peer parsed[PEERS_MAX];
+    size_t count = 0;
+    if (peers_parse(parsed, &count, self, NULL) != 0 || count != 1) return false;
+    *peer = parsed[0];
+    struct slice address = slice_from(peer->address);
+    return strcmp(peer->name, other->name) == 0 && !slice_is(address, other->address) &&
+           !slice_starts(address, slice_of("0.0.0.0:")) &&
+           !slice_starts(address, slice_of("[::]:")) &&
+           (!dial_error_is_loopback(peer->address) || dial_error_is_loopback(other->address));
+}
+
+/* A missing or damaged file does no harm, because members give their address with each link. */
+static void load_address(const struct node *node, struct neighbour *other)
+{
+    char path[512], id[32];
+    struct peer peer;
+    snprintf(id, sizeof id, "%016" PRIx64 " ", other->id);
+    LOCAL_BUF(text, ADDRESSES_BYTES_MAX);
+    data_dir_path(node->options.dir, "ADDRESSES", path, sizeof path);
+    if (file_load(path, &text, NULL) != 0) return;
+    for (struct slice lines = buf_slice(&text); lines.len > 0;) {
+        struct slice line = slice_cut(&lines, '\n');
+        if (slice_take(&line, id) && is_new_address(&peer, other, line))
+            memcpy(other->address, peer.address, sizeof other->address);
+    }
+}
+
+static void save_addresses(const struct node *node)
+{
+    char path[512];
+    LOCAL_BUF(text, ADDRESSES_BYTES_MAX);
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        buf_printf(&text, "%016" PRIx64 " %s=%s\n", other->id, other->name, other->address);
+    }
+    data_dir_path(node->options.dir, "ADDRESSES", path, sizeof path);
+    if (file_replace(path, buf_slice(&text)) != 0 || data_dir_sync(node->options.dir, NULL) != 0)
+        log_warn("addresses not saved", "reason=\"%s\"", strerror(errno));
+}
+
+bool node_met(struct node *node, uint64_t id, const char *self)
+{
+    struct neighbour *other = heartbeats_find(&node->heartbeats, id);
+    struct mesh_peer_status link;
+    struct peer peer;
+    if (other == NULL || !is_new_address(&peer, other, slice_from(self))) return true;
+    if (neighbour_is_up(other) && mesh_peer_status(node->links, id, &link) && link.is_heard) {
+        log_warn("a member runs twice", "member=%s address=%s refused=%s", other->name,
+                 other->address, peer.address);
+        return false;
+    }
+    log_info("member has a new address", "member=%s old=%s new=%s", other->name, other->address,
+             peer.address);
+    memcpy(other->address, peer.address, sizeof other->address);
+    node_link_to(node, id, self);
+    if (node->raft_is_open) save_addresses(node); /* an empty directory must stay empty */
+    node_changed(node);
+    return true;
+}
+
 /* ---- links ---- */
 
 void node_link_to(struct node *node, uint64_t id, const char *self)
@@ -59,12 +139,15 @@ void node_link_to(struct node *node, uint64_t id, const char *self)
 
 static void link_to(struct node *node, uint64_t id, const char *self, uint64_t now_ms)
 {
-    char name[NODE_NAME_MAX + 1];
+    char name[NODE_NAME_MAX + 1], current[SELF_SIZE];
     const char *address;
     if (id == node->id || heartbeats_know(&node->heartbeats, id) != NULL) return;
     if (!split(self, name, &address)) return;
-    heartbeats_add(&node->heartbeats, id, name, address, now_ms);
-    node_link_to(node, id, self);
+    struct neighbour *other = heartbeats_add(&node->heartbeats, id, name, address, now_ms);
+    if (other == NULL) return;
+    load_address(node, other);
+    snprintf(current, sizeof current, "%s=%s", name, other->address);
+    node_link_to(node, id, current);
 }
 
 void node_take_told(struct node *node, const struct membership_response *response)
@@ -218,29 +301,21 @@ void node_sync_members(struct node *node, uint64_t now_ms)
 
 /* ---- the `peers` setting, once there is a list ---- */
 
-static bool is_listed(const struct raft_configuration *list, const struct peer *peer)
+static bool is_listed(const struct node *node, const struct peer *peer)
 {
-    char self[SELF_SIZE];
-    snprintf(self, sizeof self, "%s=%s", peer->name, peer->address);
-    for (unsigned i = 0; i < list->n; i++) {
-        if (strcmp(list->servers[i].address, self) == 0) return true;
-    }
-    return false;
+    const struct neighbour *other = heartbeats_named(&node->heartbeats, peer->name);
+    return other == NULL ? strcmp(peer->name, node->options.name) == 0
+                         : strcmp(peer->address, other->address) == 0;
 }
 
 void node_compare_peers(const struct node *node)
 {
     const struct raft_configuration *list = &node->raft.configuration;
     const struct node_options *options = &node->options;
-    const struct raft_server *self = node_server(list, node->id);
-    if (self != NULL && strcmp(self->address, node->self) != 0) {
-        log_warn("this node's address differs from what the cluster knows", "known=%s here=%s",
-                 self->address, node->self);
-    }
     if (options->peers_count == 0 || list->n == 0) return;
     bool is_same = options->peers_count == list->n;
     for (size_t i = 0; i < options->peers_count; i++)
-        is_same = is_same && is_listed(list, &options->peers[i]);
+        is_same = is_same && is_listed(node, &options->peers[i]);
     if (is_same) return;
     if (list->n == 1 && options->chat->number == 0) {
         log_warn(
@@ -260,9 +335,11 @@ void node_compare_peers(const struct node *node)
 static void view_member(const struct node *node, const struct raft_server *server,
                         struct change_member *member)
 {
+    char self[SELF_SIZE];
     const char *address;
     *member = (struct change_member){.id = server->id, .role = server->role};
-    if (!split(server->address, member->name, &address)) return;
+    node_member_self(self, node, server);
+    if (!split(self, member->name, &address)) return;
     snprintf(member->address, sizeof member->address, "%s", address);
     uint8_t reads = peer_progress_of(&node->history.progress, server->id).formats_max;
     member->is_outdated = reads != 0 && reads < node->options.dir->format;

@@ -3,12 +3,19 @@
  *
  * Links follow the newest list in the log, as raft does. Reports wait until a list is committed,
  * because a newer one may still be undone.
+ *
+ * A member's address can change, but raft's list keeps the first one. raft counts votes by id, so a
+ * new address is no change of the members, and needs no quorum. Each node takes the address that
+ * the member itself gives when it connects, and keeps it in the file ADDRESSES: one line with
+ * the raft id and name=host:port of each other member. It never takes one from a third node, whose
+ * knowledge may be older. It only asks there (node_join.h), and so makes itself known.
  */
 #pragma once
 #include "cluster/members/change.h"
 #include "cluster/members/membership.h"
 
 struct node;
+struct raft_server;
 
 struct reported_member {
     uint64_t id;
@@ -33,6 +40,12 @@ struct members { /* only node_members.c changes it */
 void node_sync_members(struct node *node, uint64_t now_ms);
 /* Keeps links to the node `self` (name=host:port) from now on. */
 void node_link_to(struct node *node, uint64_t id, const char *self);
+/* The node `id` has connected, and calls itself `self`. Takes a member's new address. Returns false
+ * if that member still runs at its known one: the caller is then a copy, and must get no link. */
+bool node_met(struct node *node, uint64_t id, const char *self);
+/* Writes a member's name=host:port, with its current address. */
+void node_member_self(char out[SELF_SIZE], const struct node *node,
+                      const struct raft_server *server);
 /* Another node has answered with these members. */
 void node_take_told(struct node *node, const struct membership_response *response);
 /* Marks the directory as removed, and calls on_removed. Only the first call does anything. */

@@ -148,16 +148,34 @@ void mesh_send_all(struct mesh *mesh, const struct slice *parts, size_t count)
     }
 }
 
-void mesh_add(struct mesh *mesh, uint64_t id, const char *address)
+static void set_address(struct mesh_peer *peer, const char *address)
 {
-    if (mesh->is_stopping || find(mesh, id) != NULL) return;
-    struct mesh_peer *peer = mem_new(sizeof *peer);
-    *peer = (struct mesh_peer){.mesh = mesh,
-                               .id = id,
-                               .wait_ms = RETRY_MIN_MS,
-                               .dial = {.owner = peer, .on_dialed = on_dialed}};
     assert(strlen(address) < sizeof peer->address);
     memcpy(peer->address, address, strlen(address) + 1);
+    peer->wait_ms = RETRY_MIN_MS;
+}
+
+static void move(struct mesh_peer *peer, const char *address)
+{
+    if (strcmp(peer->address, address) == 0) return;
+    set_address(peer, address);
+    transport_hang_up(&peer->dial);
+    close_out(peer);
+    uv_timer_start(&peer->retry, on_retry, 0, 0);
+}
+
+void mesh_add(struct mesh *mesh, uint64_t id, const char *address)
+{
+    if (mesh->is_stopping) return;
+    struct mesh_peer *peer = find(mesh, id);
+    if (peer != NULL) {
+        move(peer, address);
+        return;
+    }
+    peer = mem_new(sizeof *peer);
+    *peer =
+        (struct mesh_peer){.mesh = mesh, .id = id, .dial = {.owner = peer, .on_dialed = on_dialed}};
+    set_address(peer, address);
     uv_timer_init(mesh->loop, &peer->retry);
     peer->retry.data = peer;
     DL_APPEND(mesh->peers, peer);

@@ -29,8 +29,8 @@ struct mesh_handler {
 struct mesh *mesh_new(uv_loop_t *loop, struct transport *transport,
                       const struct mesh_handler *handler);
 
-/* Adds a peer and dials it. Does nothing if the id is known. `address`, host:port or
- * name=host:port, is copied. */
+/* Adds a peer and dials it. A known peer is dialed again only if its address has changed.
+ * `address`, host:port or name=host:port, is copied. */
 void mesh_add(struct mesh *mesh, uint64_t id, const char *address);
 
 /* Closes the peer's links and forgets it. Does nothing if the id is unknown. */

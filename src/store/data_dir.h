@@ -7,6 +7,7 @@
  *   secret    a single node's own secret, or the one that came with a join token
  *   joined/   the settings that came with a join token (config/welcome.h)
  *   TOKENS    used join tokens that this node has issued (cluster/members/node_admit.h)
+ *   ADDRESSES the members' addresses, once one has changed (cluster/members/node_members.h)
  *   raft/     libraft's log
  *   history/  the event store
  *   projections  a checkpoint of the read models (projections/checkpoint.h); may be missing

@@ -560,6 +560,103 @@ static void who_joins_a_lone_node_survives_a_crash_after_its_first_snapshot(void
     prove(second->place);
 }
 
+/* ---- new addresses ---- */
+
+/* Its old connections stay half-open, as when a machine's address is taken away. */
+static void give_new_address(unsigned place)
+{
+    struct computer *computer = &cluster.computers[place];
+    if (computer->process.is_running) computer_kill(computer, true);
+    snprintf(computer->address, sizeof computer->address, "10.0.%u.%u:7000",
+             ++cluster.network.moves[place], place + 1);
+}
+
+static void move(unsigned place)
+{
+    give_new_address(place);
+    nodes_start(place);
+}
+
+static void assert_all_know_the_addresses(void)
+{
+    WAIT_FOR(all_see(cluster.count));
+    for (unsigned at = 0; at < cluster.count; at++) {
+        struct change_view view;
+        node_view(cluster.computers[at].node, &view);
+        for (unsigned i = 0; i < cluster.count; i++)
+            assert_string_equal(change_find(&view, cluster.computers[i].name)->address,
+                                cluster.computers[i].address);
+        prove(at);
+    }
+}
+
+static void a_lone_node_moves_and_grows(void **state)
+{
+    begin(1);
+    prove(0);
+    move(0);
+    join_as_voter(0, "tea-2");
+    join_as_voter(0, "tea-3");
+    assert_all_know_the_addresses();
+}
+
+static void all_move_one_after_another_and_remember_it(void **state)
+{
+    begin(3);
+    for (unsigned i = 0, first = leader(); i < 3; i++) {
+        move((first + i) % 3);
+        assert_all_know_the_addresses();
+    }
+    for (unsigned i = 0; i < 3; i++)
+        computer_kill(&cluster.computers[i], true);
+    nodes_start_all();
+    assert_all_know_the_addresses();
+}
+
+static void two_that_moved_while_apart_meet_through_the_third(void **state)
+{
+    begin(3);
+    give_new_address(1);
+    give_new_address(2);
+    nodes_start(1);
+    prove(0);
+    nodes_start(2);
+    assert_all_know_the_addresses();
+}
+
+static void all_move_at_once_and_one_knows_where(void **state)
+{
+    begin(3);
+    prove(0);
+    for (unsigned i = 0; i < 3; i++)
+        give_new_address(i);
+    cluster.computers[0].joins = true;
+    nodes_start_all();
+    assert_all_know_the_addresses();
+}
+
+static void a_running_member_keeps_its_address_against_a_copy(void **state)
+{
+    begin(3);
+    WAIT_FOR(all_see(3));
+    assert_false(node_met(cluster.computers[0].node, peer_id("tea-2"), "tea-2=10.0.9.2:7000"));
+    assert_all_know_the_addresses();
+}
+
+static void an_address_for_listening_is_not_taken(void **state)
+{
+    static const char *const useless[] = {"0.0.0.0:7000", "[::]:7000", ":7000", "127.0.0.1:7000"};
+    begin(3);
+    for (size_t i = 0; i < sizeof useless / sizeof *useless; i++) {
+        nodes_stop(1);
+        snprintf(cluster.computers[1].address, sizeof cluster.computers[1].address, "%s",
+                 useless[i]);
+        nodes_start(1);
+        WAIT_FOR(all_see(3));
+        prove(1);
+    }
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
@@ -589,6 +686,12 @@ int main(void)
         TEST(who_joins_a_long_history_fetches_what_the_log_has_not),
         TEST(who_joins_a_restored_node_fetches_the_history),
         TEST(who_joins_a_lone_node_survives_a_crash_after_its_first_snapshot),
+        TEST(a_lone_node_moves_and_grows),
+        TEST(all_move_one_after_another_and_remember_it),
+        TEST(two_that_moved_while_apart_meet_through_the_third),
+        TEST(all_move_at_once_and_one_knows_where),
+        TEST(a_running_member_keeps_its_address_against_a_copy),
+        TEST(an_address_for_listening_is_not_taken),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
