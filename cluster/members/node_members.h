@@ -5,8 +5,8 @@
  * because a newer one may still be undone.
  *
  * A member's address can change, but raft's list keeps the first one. raft counts votes by id, so a
- * new address is no change of the members, and needs no quorum. Each node takes the address that
- * the member itself gives when it connects, and keeps it in the file ADDRESSES: one line with
+ * new address does not change the members, and needs no quorum. Each node takes the address that
+ * the member gives when it connects, and keeps it in the file ADDRESSES: one line with
  * the raft id and name=host:port of each other member. It never takes one from a third node, whose
  * knowledge may be older. It only asks there (node_join.h), and so makes itself known.
  */

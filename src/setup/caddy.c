@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/json.h"
+#include "base/text.h"
 #include "cli/diagnosis.h"
 #include "config/settings.h"
 #include "setup/addresses.h"
@@ -53,6 +54,29 @@ static bool is_listed(const struct setup *setup, const struct peer *peer)
     return false;
 }
 
+static void read_names(struct setup *setup, const struct json *members)
+{
+    LOCAL_BUF(names, sizeof setup->names);
+    for (size_t i = 0; i < json_count(members) && i < MEMBERS_MAX; i++) {
+        struct slice name = json_text(json_at(members, i), "http");
+        if (slice_take(&name, "https://") && setup_is_name(name) &&
+            !slice_has_word(buf_slice(&names), name))
+            buf_printf(&names, " %.*s", (int)name.len, name.at);
+    }
+    text_copy(setup->names, sizeof setup->names, buf_slice(&names));
+}
+
+void caddy_read_former(struct setup *setup)
+{
+    LOCAL_BUF(text, SETUP_FILE_MAX);
+    (void)file_load(SETUP_FORMER_FILE, &text, NULL);
+    struct slice lines = buf_slice(&text), rest = slice_cut(&lines, '\n');
+    struct slice name = slice_cut(&rest, ' ');
+    bool is_usable = setup_is_name(name) && !slice_is(name, setup_name(setup));
+    text_copy(setup->former, sizeof setup->former, is_usable ? name : slice_of(""));
+    setup->former_redirects = slice_is(rest, "redirects");
+}
+
 bool caddy_read_members(struct setup *setup)
 {
     struct errmsg errmsg;
@@ -66,6 +90,8 @@ bool caddy_read_members(struct setup *setup)
         if (read_member(&peer, json_at(members, i)) && !is_listed(setup, &peer))
             setup->members[setup->members_count++] = peer;
     }
+    read_names(setup, members);
+    caddy_read_former(setup);
     qsort(setup->members, setup->members_count, sizeof *setup->members, compare_names);
     return setup->members_count > 0;
 }
@@ -102,11 +128,36 @@ static void add_ring(struct buf *out, const struct setup *setup, int port)
     buf_printf(out, "127.0.0.1:%d", port);
 }
 
+/* While the name changes, every machine passes on the challenges for all its members' names. */
+static void add_other_names(struct buf *out, const struct setup *setup)
+{
+    if (setup->former[0] != '\0') buf_printf(out, " http://%s", setup->former);
+    for (struct slice rest = slice_from(setup->names); rest.len > 0;) {
+        struct slice name = slice_cut(&rest, ' ');
+        if (name.len > 0 && !slice_is(name, setup_name(setup)) && !slice_is(name, setup->former))
+            buf_printf(out, " http://%.*s", (int)name.len, name.at);
+    }
+}
+
+static void add_former(struct buf *out, const struct setup *setup, struct slice name)
+{
+    bool has_one = setup->former[0] != '\0', serves = has_one && !setup->former_redirects;
+    if (slice_is(name, "OTHER_NAMES")) add_other_names(out, setup);
+    if (slice_is(name, "FORMER")) buf_add(out, slice_from(setup->former));
+    if (slice_is(name, "FORMER_SERVED") && serves) buf_printf(out, " %s", setup->former);
+    if (slice_is(name, "FORMER_SITE"))
+        buf_add(out, slice_from(has_one && !serves ? "redirect" : "no_redirect"));
+    if (!slice_is(name, "FORMER_PATTERN")) return;
+    for (const char *c = serves ? setup->former : setup_name(setup); *c != '\0'; c++)
+        buf_add(out, *c == '.' ? slice_of("[.]") : slice_make(c, 1));
+}
+
 static void add_variable(struct buf *out, const struct setup *setup, struct slice name)
 {
     const struct config *config = &setup->config;
     char tag[SITE_TAG_SIZE];
     caddy_site_tag(tag, setup);
+    add_former(out, setup, name);
     if (slice_is(name, "NAME")) buf_add(out, slice_from(setup_name(setup)));
     if (slice_is(name, "SELF")) buf_add(out, slice_from(config->node.name));
     if (slice_is(name, "NODE")) buf_add(out, slice_from(config->http.listen));
@@ -173,6 +224,30 @@ bool caddy_load_own(const struct setup *setup, struct buf *certificate, struct b
     }
     if (problem != NULL) errmsg_set(errmsg, "%s does not suit %s: %s", file, name, problem);
     return problem == NULL;
+}
+
+/* Caddy would ask an authority for a name that the operator's certificate lacks. */
+static bool may_keep_former(const struct setup *setup)
+{
+    LOCAL_BUF(certificate, SETUP_FILE_MAX);
+    LOCAL_BUF(key, SETUP_FILE_MAX);
+    return setup->config.caddy.certificate_file[0] == '\0' ||
+           (file_load(SITE_FOLDER "/own.pem", &certificate, NULL) == 0 &&
+            file_load(SITE_FOLDER "/own.key", &key, NULL) == 0 &&
+            certificates_problem(buf_slice(&certificate), buf_slice(&key), setup->former) == NULL);
+}
+
+/* A browser does not try another machine after a TLS error. So the former name serves the chat
+ * until the new one works on all of them. */
+static bool follow_former(struct setup *setup)
+{
+    char text[URL_MAX + 16];
+    if (setup->former[0] != '\0' && !may_keep_former(setup)) setup->former[0] = '\0';
+    if (setup->former[0] == '\0' || setup->former_redirects || !check_name_everywhere(setup))
+        return true;
+    setup->former_redirects = true;
+    snprintf(text, sizeof text, "%s redirects\n", setup->former);
+    return setup_put(setup, SETUP_FORMER_FILE, slice_from(text), READ_BY_ALL);
 }
 
 /* ---- the operator's Caddyfile ---- */
@@ -242,9 +317,9 @@ static bool write_and_reload(struct setup *setup, const struct before *before, e
     if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
     LOCAL_BUF(site, SETUP_FILE_MAX);
     setup->changes = 0;
+    if (!put_certificates(setup) || !follow_former(setup)) return false;
     if (!setup->is_dry_run) add_site(&site, setup);
-    bool is_written = put_certificates(setup) &&
-                      setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
+    bool is_written = setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
                       (!before->lacks_import || add_import(setup));
     if (!is_written) return false;
     if (setup->changes == 0 && mode != CADDY_RETRY) return true;

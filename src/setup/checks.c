@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/text.h"
 #include "client/outgoing.h"
 #include "setup/addresses.h"
 #include "setup/setup.h"
@@ -99,6 +100,27 @@ bool check_all_names_here(const struct setup *setup)
            (!setup->config.caddy.machine_names || serves_machine(setup, "127.0.0.1", NULL));
 }
 
+bool check_name_everywhere(const struct setup *setup)
+{
+    bool works = check_https_here(setup, NULL);
+    for (size_t i = 0; works && i < setup->members_count; i++) {
+        char address[ADDRESS_MAX + 1];
+        text_copy(address, sizeof address, address_host(setup->members[i].address));
+        works = strcmp(setup->members[i].name, setup->config.node.name) == 0 ||
+                responds(setup, "/livez", address, "ok\n", NULL);
+    }
+    return works;
+}
+
+bool check_is_forwarded(const struct setup *setup, const char *address)
+{
+    char url[2 * URL_MAX];
+    LOCAL_BUF(body, BODY_MAX);
+    snprintf(url, sizeof url, "http://%s/.well-known/livetea-node", setup_name(setup));
+    return setup_has_caddy(setup) && fetch(setup, url, address, &body, NULL) == 200 &&
+           slice_is(buf_slice(&body), setup->config.node.name);
+}
+
 enum site { SITE_SILENT, SITE_OTHER, SITE_OTHER_CHAT, SITE_OUTDATED, SITE_OURS };
 
 /* Finds out who answers for the chat's name on port 80 of this address. */
@@ -187,6 +209,30 @@ bool check_no_chat(const struct setup *setup)
 
 /* ---- after the changes ---- */
 
+bool await_quorum(const struct setup *setup)
+{
+    char url[2 * URL_MAX];
+    snprintf(url, sizeof url, "http://%s/readyz", setup->config.http.listen);
+    uint64_t until_ms =
+        clock_ms() + (setup->timeout_ms < OTHERS_MS ? setup->timeout_ms : OTHERS_MS);
+    for (; clock_ms() < until_ms; admin_rest(POLL_MS)) {
+        LOCAL_BUF(body, BODY_MAX);
+        if (fetch(setup, url, NULL, &body, NULL) == 200) return true;
+    }
+    return false;
+}
+
+static bool is_renaming(const struct setup *setup)
+{
+    return setup->former[0] != '\0' && !setup->former_redirects;
+}
+
+/* Until a machine has learned of a new name, another site answers for it there, or none. */
+static bool is_behind(const struct setup *setup, enum site site)
+{
+    return site == SITE_OUTDATED || (site != SITE_OURS && is_renaming(setup));
+}
+
 void await_other_sites(const struct setup *setup)
 {
     uint64_t until_ms = clock_ms() + OTHERS_MS;
@@ -196,13 +242,13 @@ void await_other_sites(const struct setup *setup)
         char address[ADDRESS_MAX + 1];
         enum site site;
         if (strcmp(member->name, setup->config.node.name) == 0) continue;
-        snprintf(address, sizeof address, "%.*s", (int)host.len, host.at);
-        while ((site = find_site(setup, address, NULL)) == SITE_OUTDATED && clock_ms() < until_ms)
+        text_copy(address, sizeof address, host);
+        while (is_behind(setup, site = find_site(setup, address, NULL)) && clock_ms() < until_ms)
             admin_rest(POLL_MS);
-        if (site == SITE_OUTDATED) {
+        if (site != SITE_SILENT && is_behind(setup, site)) {
             setup_note(setup,
-                       "Caddy on %s does not know this machine. There, see `journalctl -u "
-                       "livetea-caddy`.",
+                       "Caddy on %s does not know this machine, or its new name. There, see "
+                       "`journalctl -u livetea-caddy`.",
                        member->name);
         } else if (site != SITE_OURS) {
             setup_note(setup,
@@ -278,12 +324,18 @@ bool check_public_address(const struct setup *setup)
     bool is_listed = false;
     (void)addresses_find(&found, slice_from(setup_name(setup)));
     for (size_t i = 0; i < found.count; i++) {
+        const char *address = found.all[i].text;
         is_listed = is_listed || found.all[i].is_own;
-        if (responds(setup, "/readyz", found.all[i].text, "ready\n", &why))
+        if (responds(setup, "/readyz", address, "ready\n", &why)) {
             working++;
-        else
-            setup_note(setup, "The chat does not open at %s, an address of its name: %s.",
-                       found.all[i].text, why.text);
+        } else if (is_renaming(setup) && find_site(setup, address, NULL) >= SITE_OUTDATED) {
+            working++;
+            setup_note(setup, "The machine at %s serves only the old name: run setup there, too.",
+                       address);
+        } else {
+            setup_note(setup, "The chat does not open at %s, an address of its name: %s.", address,
+                       why.text);
+        }
     }
     if (setup->config.caddy.machine_names) check_machine_name(setup);
     if (!is_listed && setup->members_count > 1) {

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/text.h"
 #include "cluster/net/dial_error.h"
 #include "config/settings.h"
 #include "setup/addresses.h"
@@ -19,14 +20,63 @@ static const char *data_dir_of(const struct setup *setup)
     return setup->config.node.data_dir[0] == '\0' ? SETUP_DATA_DIR : setup->config.node.data_dir;
 }
 
+/* Is it an IP address that this machine does not have? */
+static bool is_elsewhere(struct host_addresses *found, const char *address)
+{
+    struct slice host = address_host(address);
+    return addresses_find(found, host) == NULL && slice_is(host, found->all[0].text) &&
+           !found->all[0].is_own;
+}
+
+/* Returns false if the node's address still leads here. The new one is in the same network as the
+ * old one, if this machine has such an address. */
+static bool find_new_address(char out[2 * ADDRESS_MAX], const struct setup *setup,
+                             const char *usual)
+{
+    struct host_addresses old;
+    const char *address = setup->config.cluster.advertise;
+    if (address[0] == '\0' || !is_elsewhere(&old, address) ||
+        slice_contains(buf_slice(&setup->file), NOTE_ELSEWHERE) ||
+        check_is_forwarded(setup, old.all[0].text))
+        return false;
+    snprintf(out, 2 * (size_t)ADDRESS_MAX, "%s%s", old.source[0] == '\0' ? usual : old.source,
+             strrchr(address, ':'));
+    return !dial_error_is_loopback(out);
+}
+
+static bool want_address(struct setup *setup, const char *usual)
+{
+    const struct config *config = &setup->config;
+    const char *given = args_text(setup->args, "advertise"), *old = config->cluster.advertise;
+    struct host_addresses found;
+    char address[2 * ADDRESS_MAX], all[16];
+    if (given == NULL && config->cluster.peers_line[0] != '\0') return true;
+    if (given == NULL && old[0] != '\0') {
+        if (!find_new_address(address, setup, usual)) return true;
+    } else {
+        const char *host = given == NULL ? usual : given;
+        bool has_port = strchr(host, ':') != NULL && host[strlen(host) - 1] != ']';
+        const char *port = old[0] == '\0' ? ":7000" : strrchr(old, ':');
+        snprintf(address, sizeof address, "%s%s", host, has_port ? "" : port);
+    }
+    setup->has_moved = old[0] != '\0' && strcmp(old, address) != 0;
+    if (setup->has_moved)
+        setup_note(setup, "This machine's address changes from %s to %s.", old, address);
+    if (!settings_file_want(setup, "cluster.advertise", address)) return false;
+    if (is_elsewhere(&found, address))
+        settings_file_note(setup, "cluster.advertise", NOTE_ELSEWHERE);
+    snprintf(all, sizeof all, "%s%s", address[0] == '[' ? "[::]" : "0.0.0.0",
+             strrchr(address, ':'));
+    return settings_file_want(setup, "cluster.listen", all);
+}
+
 /* `usual` is this machine's address, for a node that has none yet. */
 static bool want_node(struct setup *setup, const char *usual)
 {
     const char *name = args_text(setup->args, "node-name"),
                *listen = args_text(setup->args, "listen");
-    const char *given = args_text(setup->args, "advertise");
     const struct config *config = &setup->config;
-    char host[NODE_NAME_MAX + 1], stored[NODE_NAME_MAX + 1], address[2 * ADDRESS_MAX], all[16];
+    char host[NODE_NAME_MAX + 1], stored[NODE_NAME_MAX + 1];
     bool has_name = config_source_of(config, "node.name") != CONFIG_DEFAULT,
          has_host = config_host_name(host);
     /* A restored or imported directory has a name already. */
@@ -45,16 +95,7 @@ static bool want_node(struct setup *setup, const char *usual)
     if (listen != NULL && !settings_file_want(setup, "http.listen", listen)) return false;
     if (strcmp(config->cluster.peers_line, "TO-BE-SET") == 0)
         (void)settings_file_want(setup, "cluster.peers", "");
-    bool has_one = config_source_of(config, "cluster.advertise") != CONFIG_DEFAULT ||
-                   config->cluster.peers_line[0] != '\0';
-    if (given == NULL && has_one) return true;
-    if (given == NULL) given = usual;
-    bool has_port = strchr(given, ':') != NULL && given[strlen(given) - 1] != ']';
-    snprintf(address, sizeof address, "%s%s", given, has_port ? "" : ":7000");
-    if (!settings_file_want(setup, "cluster.advertise", address)) return false;
-    snprintf(all, sizeof all, "%s%s", address[0] == '[' ? "[::]" : "0.0.0.0",
-             strrchr(address, ':'));
-    return settings_file_want(setup, "cluster.listen", all);
+    return want_address(setup, usual);
 }
 
 /* Services do not start in the current directory, so paths must be absolute. Links are kept,
@@ -92,18 +133,37 @@ static bool want_names(struct setup *setup)
     return is_set;
 }
 
+static bool pause_follower(struct setup *setup)
+{
+    if (setup_run("systemctl is-active livetea-caddy", NULL) != 0) return true;
+    setup->has_paused_follower = true;
+    return setup_systemctl(setup, "stop livetea-caddy");
+}
+
+/* If the last change of name was not finished, the name before it is the one that people use. */
+static bool put_former(struct setup *setup, const char *name)
+{
+    char text[URL_MAX + 2];
+    if (name[0] == '\0' || strcmp(name, setup_name(setup)) == 0) return true;
+    caddy_read_former(setup);
+    snprintf(text, sizeof text, "%s\n",
+             setup->former[0] != '\0' && !setup->former_redirects ? setup->former : name);
+    setup_note(setup,
+               "This replaces the name %s. If the chat has other machines, run the same command on "
+               "each. The old name redirects once the new one works on all.",
+               name);
+    /* Caddy must not request a certificate before the other machines pass its challenge on. */
+    return pause_follower(setup) &&
+           setup_put(setup, SETUP_FORMER_FILE, slice_from(text), READ_BY_ALL);
+}
+
 bool plan_chat(struct setup *setup)
 {
     struct host_addresses found;
-    char own[IP_TEXT_SIZE];
-    if (setup_has_caddy(setup) && strcmp(setup->config.http.public_url, setup->url) != 0) {
-        setup_note(setup,
-                   "This replaces the name %s. If the chat has other machines, run the same "
-                   "command on each.",
-                   setup_name(setup));
-    }
-    if (!settings_file_want(setup, "http.public_url", setup->url)) return false;
-    const char *problem = addresses_find(&found, slice_from(setup_name(setup)));
+    char own[IP_TEXT_SIZE], former[URL_MAX + 1];
+    const char *name = setup->url + strlen("https://");
+    text_copy(former, sizeof former, slice_from(setup_has_caddy(setup) ? setup_name(setup) : ""));
+    const char *problem = addresses_find(&found, slice_from(name));
     bool is_local = found.source[0] == '\0' || addresses_are_local(&found);
     if (!is_local || !addresses_any_own(own)) snprintf(own, sizeof own, "%s", found.source);
     if (problem != NULL) {
@@ -111,9 +171,10 @@ bool plan_chat(struct setup *setup)
             setup,
             "%s has no address (%s). Check the spelling, or give the name an A record "
             "in your DNS with this machine's public address. Then run setup again.",
-            setup_name(setup), problem);
+            name, problem);
     }
     if (!want_node(setup, own[0] == '\0' ? "127.0.0.1" : own)) return false;
+    if (!settings_file_want(setup, "http.public_url", setup->url)) return false;
     if (!dial_error_is_loopback(setup->config.http.listen))
         (void)settings_file_want(setup, "http.listen", "127.0.0.1:4000");
     (void)settings_file_want(setup, "http.behind_proxy", "true");
@@ -126,7 +187,39 @@ bool plan_chat(struct setup *setup)
     }
     if (!check_node_ports(setup) || !check_caddy(setup)) return false;
     return (data_dir_is_used(data_dir_of(setup), NULL) || check_no_chat(setup)) &&
-           settings_file_write(setup);
+           put_former(setup, former) && settings_file_write(setup);
+}
+
+/* A node without a leader asks at the addresses of cluster.join, and the members there learn its
+ * own. The last such line in the file counts, until livetea-caddy.service writes the file again. */
+static bool put_places_to_ask(struct setup *setup)
+{
+    const char *peer = args_text(setup->args, "peer");
+    const char *port = strrchr(setup->config.cluster.advertise, ':');
+    struct host_addresses found;
+    const char *problem =
+        addresses_find(&found, slice_from(peer == NULL ? setup_name(setup) : peer));
+    if (problem != NULL) return setup_fail(setup, "--peer has no address (%s).", problem);
+    if (port == NULL || setup->config.cluster.peers_line[0] != '\0') return true;
+    LOCAL_BUF(text, SETUP_FILE_MAX);
+    LOCAL_BUF(line, SETUP_FILE_MAX);
+    for (size_t i = 0; i < found.count && i < PEERS_MAX; i++) {
+        char place[2 * ADDRESS_MAX];
+        snprintf(place, sizeof place, "=%s%s", found.all[i].text, port);
+        if (!slice_contains(buf_slice(&line), place))
+            buf_printf(&line, "%splace-%zu%s", i == 0 ? "" : ",", i + 1, place);
+    }
+    (void)file_load(SETUP_MEMBERS_FILE, &text, NULL);
+    buf_printf(&text, "LIVETEA_CLUSTER_JOIN=%.*s\n", (int)line.len, line.at);
+    return setup_put(setup, SETUP_MEMBERS_FILE, buf_slice(&text), READ_BY_ALL);
+}
+
+bool plan_restart_moved(struct setup *setup)
+{
+    bool is_done = pause_follower(setup) && put_places_to_ask(setup) &&
+                   setup_systemctl(setup, "restart livetea");
+    setup->changes = 0; /* the node has them now */
+    return is_done;
 }
 
 /* ---- joining ---- */
@@ -142,6 +235,7 @@ static bool put_received(struct setup *setup, enum welcome_part part, struct sli
     bool differs = file_load(path, &old, NULL) == 0 && !slice_equal(buf_slice(&old), text);
     bool is_put = (!differs || setup_put(setup, kept, buf_slice(&old), READ_BY_ROOT)) &&
                   setup_put(setup, path, text, READ_BY_ROOT);
+    if (setting != NULL) settings_file_note(setup, setting, NOTE_COPIED);
     return is_put && (setting == NULL || settings_file_want(setup, setting, path));
 }
 
@@ -154,6 +248,7 @@ static bool take_welcome(struct setup *setup, const struct welcome *welcome)
         snprintf(name, sizeof name, "%s.%s", settings[place].section, settings[place].key);
         snprintf(text, sizeof text, "%.*s", (int)value.len, value.len == 0 ? "" : value.at);
         if (!settings_file_want(setup, name, text)) return false;
+        settings_file_note(setup, name, NOTE_COPIED);
     }
     snprintf(text, sizeof text, "issuer=%s", setup->token.address);
     return settings_file_want(setup, "cluster.join", text) &&

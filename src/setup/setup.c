@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <signal.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 #include "base/text.h"
@@ -28,32 +29,42 @@ static const struct option_spec setup_options[] = {
     {.name = "advertise",
      .argument = "HOST[:PORT]",
      .help = "This machine's address for the others."},
+    {.name = "peer",
+     .argument = "HOST",
+     .help = "Another machine's new address, if all addresses have changed."},
     {.name = "listen",
      .argument = "HOST:PORT",
      .help = "The node's address for Caddy, if not 127.0.0.1:4000."},
     TIME_OPTION_ROW("timeout", TIMEOUT_MAX_MS, "Limit for each wait, 1s to 60m. Default: 60s."),
     {.name = "follow", .help = "For livetea-caddy.service: keep Caddy's site current."}};
 
+bool setup_is_name(struct slice name)
+{
+    bool is_valid = name.len > 0 && name.len <= URL_MAX - strlen("https://") &&
+                    text_is_alnum(name.at[0]) && isalpha((unsigned char)name.at[name.len - 1]);
+    for (size_t i = 0; is_valid && i < name.len; i++) {
+        char c = name.at[i];
+        is_valid = (text_is_alnum(c) && !isupper((unsigned char)c)) || c == '-' || c == '.';
+    }
+    return is_valid;
+}
+
 /* Also takes the name as a URL, and in upper case. */
 static int read_name(struct setup *setup, const struct args *args)
 {
     struct slice name = slice_from(args->words[0]);
-    if (slice_starts(name, slice_of("https://"))) name = slice_skip(name, strlen("https://"));
+    (void)slice_take(&name, "https://");
     while (name.len > 0 && (name.at[name.len - 1] == '/' || name.at[name.len - 1] == '.'))
         name.len--;
-    bool is_valid = name.len > 0 && name.len <= URL_MAX - strlen("https://") &&
-                    text_is_alnum(name.at[0]) && isalpha((unsigned char)name.at[name.len - 1]);
-    for (size_t i = 0; is_valid && i < name.len; i++)
-        is_valid = text_is_alnum(name.at[i]) || name.at[i] == '-' || name.at[i] == '.';
     if (slice_starts(name, slice_of("lvj_")))
         return args_error(args, "a token needs --join before it");
-    if (!is_valid)
-        return args_error(args, "the name must be a DNS name in ASCII such as chat.example.com, "
-                                "without a port or path");
     snprintf(setup->url, sizeof setup->url, "https://%.*s", (int)name.len, name.at);
     for (char *c = setup->url; *c != '\0'; c++)
         *c = (char)tolower((unsigned char)*c);
-    return 0;
+    struct slice lower = slice_from(setup->url + strlen("https://"));
+    if (lower.len == name.len && setup_is_name(lower)) return 0;
+    return args_error(args, "the name must be a DNS name in ASCII such as chat.example.com, "
+                            "without a port or path");
 }
 
 static int check_arguments(struct setup *setup, const struct args *args)
@@ -76,6 +87,7 @@ static int check_arguments(struct setup *setup, const struct args *args)
     if (args_has(args, "machine-names") && args_has(args, "one-name"))
         return args_error(args, "give either --machine-names or --one-name");
     if (join == NULL) return 0;
+    if (args_has(args, "peer")) return args_error(args, "give either --peer or --join");
     struct slice token = slice_trim(slice_from(join)); /* copied with blanks */
     const char *problem = join_token_read(&setup->token, token);
     if (problem != NULL) return args_error(args, "%s", problem);
@@ -92,7 +104,16 @@ static bool set_up(struct setup *setup)
     if (!setup_install(setup)) return false;
     (void)secret_read(&setup->secret, SECRET_SHARED_FILE, NULL);
     if (!settings_file_read(setup) || !(is_join ? plan_join : plan_chat)(setup)) return false;
-    return services_start(setup, is_join);
+    bool seeks_others = !is_join && (setup->has_moved || args_has(setup->args, "peer")) &&
+                        access(SETUP_MEMBERS_FILE, F_OK) == 0;
+    if (seeks_others && !plan_restart_moved(setup)) return false;
+    if (!seeks_others || setup->is_dry_run || await_quorum(setup))
+        return services_start(setup, is_join);
+    setup_note(setup,
+               "The node runs at %s, and waits for the others. If they have new addresses too, run "
+               "setup on each. If %s does not point to those, add --peer with this one.",
+               setup->config.cluster.advertise, setup_name(setup));
+    return true;
 }
 
 static int run_setup(const struct args *args)
@@ -102,11 +123,15 @@ static int run_setup(const struct args *args)
     setup->args = args;
     setup->is_dry_run = args_has(args, "dry-run");
     setup->timeout_ms = args_number(args, "timeout", TIMEOUT_MS);
+    buf_init(&setup->file, SETUP_FILE_MAX);
     buf_init(&setup->missing, SETUP_FILE_MAX);
     (void)signal(SIGPIPE, SIG_IGN);
     int code = check_arguments(setup, args);
     if (code == 0 && args_has(args, "follow")) services_follow(setup);
     if (code == 0) code = set_up(setup) ? CLI_DONE : CLI_REJECTED;
+    if (setup->has_paused_follower && !setup_systemctl(setup, "start livetea-caddy"))
+        code = CLI_REJECTED;
+    buf_close(&setup->file);
     buf_close(&setup->missing);
     crypto_forget(setup, sizeof *setup);
     mem_free(setup);
@@ -122,8 +147,9 @@ const struct cli_command setup_command = {
         "the first administrator's link. With --join, it adds this machine to a chat.\n"
         "If `restore` or `import` has filled /var/lib/livetea, it starts that chat instead.\n"
         "Without the Debian package, it first installs this program in /usr/local.\n"
-        "It can be run again. It adds one line to /etc/caddy/Caddyfile, and never changes a\n"
-        "livetea.conf that you have edited.\n"
+        "Run it again to change the name, or after this machine's address has changed.\n"
+        "It adds one line to /etc/caddy/Caddyfile. In livetea.conf it changes only the lines that\n"
+        "it needs, and nothing if it did not begin that file.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",
     COMMAND_OPTIONS(setup_options),
     .words_max = 1,

@@ -19,6 +19,8 @@
 #define SETUP_FOLDER   "/etc/livetea"
 /* The units read it. With `join` from there, a node that has lost its data founds no new chat. */
 #define SETUP_MEMBERS_FILE SETUP_FOLDER "/members.env"
+/* The name before the last change, and then " redirects" once the new one works everywhere. */
+#define SETUP_FORMER_FILE SETUP_FOLDER "/former-name"
 
 enum { SETUP_FILE_MAX = 1024 * 1024, SITE_TAG_SIZE = 32, SITE_TAG_CLUSTER_LEN = 16 };
 enum { MACHINE_HOST_SIZE = NODE_NAME_MAX + URL_MAX + 2 };
@@ -33,17 +35,30 @@ struct setup {
     uint64_t timeout_ms; /* for each wait */
     unsigned changes;    /* files that were written */
     struct config config;
-    bool is_operators;  /* somebody has edited livetea.conf, so it stays as it is */
+    struct buf file;    /* livetea.conf as it was read; empty if it is missing or the sample */
+    bool is_operators;  /* setup did not begin that file, so it stays as it is */
     struct buf missing; /* the lines that such a file lacks */
+    struct {
+        bool is_changed;
+        const char *note; /* a comment for the line before it, or NULL */
+    } wanted[CONFIG_SETTINGS_MAX];
+    bool has_moved;           /* this run changes cluster.advertise */
+    bool has_paused_follower; /* this run has stopped livetea-caddy.service */
+    char former[URL_MAX + 1]; /* from SETUP_FORMER_FILE; empty: there is none */
+    bool former_redirects;
     struct secret secret;
     struct admin admin;               /* for requests to the node on this machine */
     struct peer members[MEMBERS_MAX]; /* sorted by name */
     size_t members_count;
-    bool has_unclaimed;        /* an imported person has not signed in yet */
+    char names[MEMBERS_MAX * (URL_MAX + 1)]; /* of the members' public URLs, each after a blank */
+    bool has_unclaimed;                      /* an imported person has not signed in yet */
     struct errmsg own_problem; /* why caddy_apply did not copy the operator's certificate */
 };
 
 extern const struct cli_command setup_command;
+
+/* Is it a DNS name in lower case, and so safe in a Caddyfile? */
+bool setup_is_name(struct slice name);
 
 static inline bool setup_has_caddy(const struct setup *setup)
 {
@@ -56,6 +71,8 @@ static inline bool setup_has_caddy(const struct setup *setup)
 
 bool plan_chat(struct setup *setup);
 bool plan_join(struct setup *setup);
+/* Restarts the node at its new address, with the addresses at which it may find the others. */
+bool plan_restart_moved(struct setup *setup);
 
 /* ---- services.c ---- */
 
@@ -101,6 +118,10 @@ const char *setup_name(const struct setup *setup);
 const char *setup_machine_name(char out[MACHINE_HOST_SIZE], const struct setup *setup);
 /* `name` is "section.key". */
 bool settings_file_want(struct setup *setup, const char *name, const char *value);
+/* Comments for lines that setup writes. src/config/load_file.c knows the first one, too. */
+#define NOTE_COPIED    "# Copied from the cluster. A shared setting overrides it."
+#define NOTE_ELSEWHERE "# This address is forwarded to this machine, so setup keeps it."
+void settings_file_note(struct setup *setup, const char *name, const char *note);
 /* Writes the file. If it is the operator's, fails unless it has all wanted values. */
 bool settings_file_write(struct setup *setup);
 
@@ -114,6 +135,12 @@ bool check_caddy(const struct setup *setup);
 bool check_no_chat(const struct setup *setup);
 /* Does this machine's Caddy have its certificates, and reach a ready node? Prints nothing. */
 bool check_all_names_here(const struct setup *setup);
+/* Does each member's Caddy have a certificate for the name? Prints nothing. */
+bool check_name_everywhere(const struct setup *setup);
+/* Does the address lead to this machine's site, for example through NAT? Prints nothing. */
+bool check_is_forwarded(const struct setup *setup, const char *address);
+/* Waits briefly until the node is ready. Prints nothing. */
+bool await_quorum(const struct setup *setup);
 /* Waits until the other machines pass ACME challenges on to this one. Only warns if they do not. */
 void await_other_sites(const struct setup *setup);
 bool await_certificate(const struct setup *setup);
@@ -122,6 +149,7 @@ bool check_public_address(const struct setup *setup);
 
 /* ---- caddy.c ---- */
 
+void caddy_read_former(struct setup *setup);
 /* Reads the members from the node's /status. Returns false, silently, if it has none. */
 bool caddy_read_members(struct setup *setup);
 /* The site's response at /.well-known/livetea: hashes of the secret, and of the members. */

@@ -6,6 +6,7 @@
  *             missing: joined (a raft index), begun (1), private (1; not written by release 0.1.0)
  *   secret    a single node's own secret, or the one that came with a join token
  *   joined/   the settings that came with a join token (config/welcome.h)
+ *   shared-settings  a copy of the shared settings in the history (config/shared.h)
  *   TOKENS    used join tokens that this node has issued (cluster/members/node_admit.h)
  *   ADDRESSES the members' addresses, once one has changed (cluster/members/node_members.h)
  *   raft/     libraft's log

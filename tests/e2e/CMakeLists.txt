@@ -77,7 +77,7 @@ endforeach()
 foreach(name uploads old_pages login oidc installed access by_hand guide green accounts alert_storm
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
         second_factor setup slack_api slack_claim slack_move smuggling team_api team_switch threads_api upgrade
-        upgrade_team watching reserve moving provider_decides shared_settings audit)
+        upgrade_team watching year reserve moving provider_decides shared_settings audit)
     livetea_e2e(${name} system)
 endforeach()
 
@@ -91,7 +91,7 @@ add_test(NAME e2e.pack
     COMMAND sh -c [[rm -rf "$0" && cpack -B "$0"]] ${packed} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
 set_tests_properties(e2e.pack PROPERTIES LABELS e2e FIXTURES_SETUP packed COST 2000)
 livetea_tier(system e2e.pack)
-foreach(name by_hand green guide install setup slack_move)
+foreach(name by_hand green guide install setup slack_move year)
     set_tests_properties(e2e.${name} PROPERTIES FIXTURES_REQUIRED packed)
     set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT LIVETEA_PACKED=${packed})
 endforeach()

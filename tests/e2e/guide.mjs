@@ -11,7 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
 import { Browser } from '../lib/browser.mjs';
 import { pack } from '../lib/deb.mjs';
-import { Guide, upgrades } from '../lib/guide.mjs';
+import { Guide, changes, upgrades } from '../lib/guide.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { password } from '../lib/team.mjs';
@@ -20,7 +20,7 @@ import { deadline, pause, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(180_000) };
 const chat = 'chat.example.com', system = process.env.LIVETEA_SYSTEM;
 const guide = new Guide('guide.md');
-for (const section of upgrades) guide.sections.delete(section);
+for (const section of [...upgrades, ...changes]) guide.sections.delete(section);
 
 let deb, names, authority, browser, kari, token, addresses;
 

@@ -74,7 +74,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
 
   test("an operator's settings stay, and it lists what they lack", limit, async () => {
     await tea.must("cp /etc/livetea/livetea.conf sample; printf '[ui]\\ntitle = Ours\\n' >/etc/livetea/livetea.conf");
-    await assertChangesNothing(() => assertFails(chat, /is your own file.*\[http\] public_url = https:\/\/chat\.example\.com\n/s));
+    await assertChangesNothing(() => assertFails(chat, /is your own file.*\n\[http\]\npublic_url = https:\/\/chat\.example\.com\n/s));
     await tea.must("printf '[http]\\nuser_header = X-Login\\n' >/etc/livetea/livetea.conf");
     await assertFails(chat, /user_header needs a proxy with a login/);
     await tea.must('cp sample /etc/livetea/livetea.conf');
@@ -136,6 +136,25 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.doesNotMatch(await tea.must('cat /etc/livetea/livetea.conf'), /machine_names/);
   });
 
+  test("a later run changes its own lines, and keeps the operator's", limit, async () => {
+    const file = '/etc/livetea/livetea.conf', ours = '# ours\n[push]\nhosts = a.example,\n  b.example\n';
+    await tea.must(`cp ${file} own; cat >>${file}`, { input: ours });
+    const edited = await tea.must(`cat ${file}`);
+    await tea.must(`livetea setup ${chat} --advertise 10.0.0.11:7001`);
+    assert.equal(await tea.must(`cat ${file}`), edited.replaceAll(':7000', ':7001'));
+
+    assert.match(await tea.must(`livetea setup ${chat} --advertise 10.0.0.99:7000`), /address changes from 10\.0\.0\.11:7001 to 10\.0\.0\.99:7000/);
+    assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /address changes|- write/, 'an address behind NAT stays');
+    await tea.must(`livetea setup ${chat} --advertise 10.0.0.11`);
+    assert.equal(await tea.must(`cat ${file}`), edited);
+  });
+
+  test('a restart fails if the node cannot start', limit, async () => {
+    await tea.must("printf '[files]\nmax_size = plenty\n' >>/etc/livetea/livetea.conf");
+    assert.equal((await tea.run('systemctl restart livetea')).code, 1);
+    await tea.must('cp own /etc/livetea/livetea.conf; systemctl restart livetea; curl -sf localhost:4000/livez');
+  });
+
   test('systemd is told to restart Caddy, also if only the package was upgraded', limit, async () => {
     const dropIns = '/etc/systemd/system/caddy.service.d';
     assert.match(await tea.must(`cat ${dropIns}/livetea.conf`), /^Restart=on-failure$/m);
@@ -192,7 +211,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
   });
 
   test('a purge leaves the other sites working', limit, async () => {
-    await tea.must('dpkg --no-triggers -P livetea; systemctl restart caddy; test ! -e /etc/caddy/livetea; test ! -e /etc/livetea; test ! -e /etc/systemd/system/caddy.service.d');
+    assert.match(await tea.must('touch /etc/livetea/hooks /etc/livetea/former-name; dpkg --no-triggers -P livetea'), /hooks is kept\. It contains secrets/);
+    await tea.must('rm /etc/livetea/hooks; rmdir /etc/livetea; systemctl restart caddy; test ! -e /etc/caddy/livetea; test ! -e /etc/systemd/system/caddy.service.d');
     assert.equal((await until('Caddy answers', () => request('http://10.0.0.11/', { headers: { host: 'wiki.example.com' } }))).text, 'wiki');
   });
 });

@@ -18,7 +18,11 @@ export function pack(dir, build = buildDir) {
 export function repack(file, dir, version, other) {
   const tree = path.join(dir, version), to = `${tree}.deb`;
   execFileSync('dpkg-deb', ['-R', file, tree]);
-  if (other) fs.copyFileSync(other, path.join(tree, 'usr/bin/livetea'));
+  if (other) {
+    fs.copyFileSync(other, path.join(tree, 'usr/bin/livetea'));
+    // Earlier releases do not notify systemd.
+    execFileSync('find', [tree, '-name', 'livetea.service', '-exec', 'sed', '-i', 's/^Type=notify/Type=exec/', '{}', '+']);
+  }
   const control = path.join(tree, 'DEBIAN/control');
   fs.writeFileSync(control, fs.readFileSync(control, 'utf8').replace(/^Version: .*/m, `Version: ${version}`));
   execFileSync('dpkg-deb', ['-Znone', '-b', tree, to], { stdio: 'ignore' });

@@ -29,6 +29,9 @@ export function sectionsOf(name) {
 /* by_hand.mjs types these sections of guide.md, because older releases have no `setup`. */
 export const upgrades = ['Upgrade', 'Upgrade from 0.1.0'];
 
+/* year.mjs types these. */
+export const changes = ['Change a setting', 'Another name', 'Another address'];
+
 /* Commands that ask questions, and the answers. apt 3 discards what is typed before its prompt. */
 const answers = [[/openssl passwd/, 'secret\nsecret\n'], [/recover/, 'yes\n'], [/apt install/, 'y\n', /\[Y\/n\]/]];
 

@@ -129,6 +129,7 @@ class Machine extends Node {
     const ring = port => [...after.map(node => node.host), '127.0.0.1'].map(host => `${host}:${port}`).join(' ');
     const values = { NAME: name, SELF: this.name, NODE: '127.0.0.1:4000', TRUSTED: '', USER_HEADER: 'X-Remote-User', TAG: 'test',
       RING_80: ring(80), RING_443: ring(443), ACME_URL: '', CERTIFICATE: 'own',
+      OTHER_NAMES: '', FORMER: '', FORMER_SERVED: '', FORMER_SITE: 'no_redirect', FORMER_PATTERN: name,
       NAMES: this.cluster.hasMachineNames ? 'machines' : 'one' };
     const site = template.replace(/%(\w+)%/g, (_, key) => {
       if (!(key in values)) throw new Error(`the site has the unknown variable ${key}`);

@@ -63,7 +63,7 @@ export class Agent {
 class Served {
   async listen(handler) {
     this.server = this.tls ? https.createServer(this.tls, handler) : http.createServer(handler);
-    await new Promise(resolve => this.server.listen(this.port, '127.0.0.1', resolve));
+    await new Promise(resolve => this.server.listen(this.port, this.host ?? '127.0.0.1', resolve));
     return this;
   }
 

@@ -10,7 +10,7 @@ said() { sed -n "s/^$1=//p" "$file"; } # a setting of the unit
 find_unit() {
     name=${1%.service}
     [[ $name == *.timer ]] && unit=$name || unit=$name.service
-    for file in /{etc,lib}/systemd/system/"$unit"; do
+    for file in /{etc,usr/local/lib,lib}/systemd/system/"$unit"; do
         [ ! -e "$file" ] || return 0
     done
     echo "Unit $unit not found." >&2
@@ -25,6 +25,13 @@ run() { # a command line of the unit
     eval "words=($1)"
     "${words[@]}"
 }
+
+await_ready='import os, socket, sys
+os.umask(0)
+listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+listener.bind(sys.argv[1])
+while b"READY=1" not in listener.recv(4096): pass
+open(sys.argv[1] + ".ready", "w")'
 
 start() {
     ! is_active || return 0
@@ -60,19 +67,27 @@ start() {
     done
     eval "line=($line)"
     rm -f "/run/units/$name"
-    touch "/run/log/$name"
-    local starts
-    starts=$(grep -c 'serving initial' "/run/log/$name" || true)
+    local socket=/run/units/$name.notify listener=
+    if [ "$(said Type)" = notify ]; then
+        rm -f "$socket" "$socket.ready"
+        python3 -ISc "$await_ready" "$socket" </dev/null >/dev/null 2>&1 &
+        listener=$!
+        until [ -S "$socket" ]; do sleep 0.01; done
+    fi
     # The shell writes down its process id, which the program then keeps.
     # shellcheck disable=SC2016
-    HOME=$state STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid sh -c 'echo $$ >"$0"; exec "$@"' \
+    HOME=$state STATE_DIRECTORY=$state CREDENTIALS_DIRECTORY=$credentials setsid env ${listener:+"NOTIFY_SOCKET=$socket"} \
+        sh -c 'echo $$ >"$0"; exec "$@"' \
         "/run/units/$name" setpriv --reuid "$user" --regid "$user" --clear-groups "${powers[@]}" "${line[@]}" \
         </dev/null >>"/run/log/$name" 2>&1 &
     until [ -s "/run/units/$name" ]; do sleep 0.01; done
-    # Only Caddy has this type.
-    while [ "$(said Type)" = notify ] && [ "$(grep -c 'serving initial' "/run/log/$name")" = "$starts" ]; do
-        is_active
-        sleep 0.05
+    while [ -n "$listener" ] && [ ! -e "$socket.ready" ]; do
+        if ! is_active; then
+            kill "$listener"
+            echo "Job for $unit failed." >&2
+            exit 1
+        fi
+        sleep 0.02
     done
 }
 
