@@ -15,7 +15,7 @@ import { postJson } from '../lib/http.mjs';
 import { fixtures, fromRelease, historyOf, hooksOption, noPreviousRelease, previousRelease } from '../lib/old_release.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { askRoom, mustAskRoom, outputOf } from '../lib/requests.mjs';
-import { Guest, must as mustAsk, signIn } from '../lib/team.mjs';
+import { Guest, ask, must as mustAsk, password, signIn } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -185,6 +185,13 @@ for (const has of ['with', 'without']) test(`format-4 keeps its mentions and fol
   assert.equal((await mustAsk(node, 'GET /api/me', eve)).status, 'On holiday');
   const { html } = await (await new Guest(node).signIn('eve')).open('/news');
   assert.match(html, /Tea Company[^]*<bdi>kari<\/bdi> added <bdi>Evelyn Dahl</);
+  assert.equal((await mustAsk(node, 'GET /api/me/notifications', eve)).quiet_from, '22:00');
+  assert.match(await outputOf(cluster.cli(['config', 'get', 'files.max_size'])), /^1MiB$/m);
+  assert.equal((await ask(node, 'POST /api/sessions', null, { login: 'ola', password })).status, 401);
+  const key = fs.readFileSync(path.join(fixtures, 'format-4/team.key'), 'utf8').trim();
+  const code = execFileSync('oathtool', ['--totp', '--base32', key], { encoding: 'utf8' }).trim();
+  await mustAsk(node, 'POST /api/sessions', null, { login: 'ola', password, code });
+  assert.match(await outputOf(cluster.cli(['accounts', 'log'])), /siri lost access through the provider/);
 });
 
 // ---- beside nodes of the previous release ----
