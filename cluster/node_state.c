@@ -71,6 +71,16 @@ const struct raft_server *node_server(const struct raft_configuration *list, uin
     return NULL;
 }
 
+void node_member_self(char out[SELF_SIZE], const struct node *node,
+                      const struct raft_server *server)
+{
+    const struct neighbour *other = heartbeats_know(&node->heartbeats, server->id);
+    if (other != NULL)
+        snprintf(out, SELF_SIZE, "%s=%s", other->name, other->address);
+    else
+        snprintf(out, SELF_SIZE, "%s", server->id == node->id ? node->self : server->address);
+}
+
 bool node_votes(const struct node *node, uint64_t id)
 {
     const struct raft_server *server = node_server(&node->raft.configuration, id);

@@ -155,6 +155,9 @@ bool node_reaches(const struct node *node, uint64_t id);
 struct log_end node_log_end(const struct node *node);
 /* Returns NULL if the list does not have the id. */
 const struct raft_server *node_server(const struct raft_configuration *list, uint64_t id);
+/* Writes a member's name=host:port, with its current address. */
+void node_member_self(char out[SELF_SIZE], const struct node *node,
+                      const struct raft_server *server);
 /* Is it a voter in the newest list of members? */
 bool node_votes(const struct node *node, uint64_t id);
 

@@ -55,16 +55,6 @@ uint64_t node_joined(const struct node *node)
 
 /* ---- addresses ---- */
 
-void node_member_self(char out[SELF_SIZE], const struct node *node,
-                      const struct raft_server *server)
-{
-    const struct neighbour *other = heartbeats_know(&node->heartbeats, server->id);
-    if (other != NULL)
-        snprintf(out, SELF_SIZE, "%s=%s", other->name, other->address);
-    else
-        snprintf(out, SELF_SIZE, "%s", server->id == node->id ? node->self : server->address);
-}
-
 /* A node without cluster.advertise gives the address on which it listens. That may be a wildcard
  * or a loopback address, while the others reach it at the known one. */
 static bool is_new_address(struct peer *peer, const struct neighbour *other, struct slice self)

@@ -15,7 +15,6 @@
 #include "cluster/members/membership.h"
 
 struct node;
-struct raft_server;
 
 struct reported_member {
     uint64_t id;
@@ -43,9 +42,6 @@ void node_link_to(struct node *node, uint64_t id, const char *self);
 /* The node `id` has connected, and calls itself `self`. Takes a member's new address. Returns false
  * if that member still runs at its known one: the caller is then a copy, and must get no link. */
 bool node_met(struct node *node, uint64_t id, const char *self);
-/* Writes a member's name=host:port, with its current address. */
-void node_member_self(char out[SELF_SIZE], const struct node *node,
-                      const struct raft_server *server);
 /* Another node has answered with these members. */
 void node_take_told(struct node *node, const struct membership_response *response);
 /* Marks the directory as removed, and calls on_removed. Only the first call does anything. */

@@ -30,8 +30,7 @@ static int compare_names(const void *a, const void *b)
 /* The name and the address go into files that root reads, so both are checked again. */
 static bool read_member(struct peer *peer, const struct json *member)
 {
-    struct slice name = json_slice(json_get(member, "name"));
-    struct slice address = json_slice(json_get(member, "address"));
+    struct slice name = json_text(member, "name"), address = json_text(member, "address");
     char line[SELF_SIZE];
     struct peer parsed[PEERS_MAX];
     size_t count = 0;
@@ -237,19 +236,6 @@ static bool may_keep_former(const struct setup *setup)
             certificates_problem(buf_slice(&certificate), buf_slice(&key), setup->former) == NULL);
 }
 
-/* A browser does not try another machine after a TLS error. So the former name serves the chat
- * until the new one works on all of them. */
-static bool follow_former(struct setup *setup)
-{
-    char text[URL_MAX + 16];
-    if (setup->former[0] != '\0' && !may_keep_former(setup)) setup->former[0] = '\0';
-    if (setup->former[0] == '\0' || setup->former_redirects || !check_name_everywhere(setup))
-        return true;
-    setup->former_redirects = true;
-    snprintf(text, sizeof text, "%s redirects\n", setup->former);
-    return setup_put(setup, SETUP_FORMER_FILE, slice_from(text), READ_BY_ALL);
-}
-
 /* ---- the operator's Caddyfile ---- */
 
 static bool has_line(struct slice text, const char *start)
@@ -317,7 +303,8 @@ static bool write_and_reload(struct setup *setup, const struct before *before, e
     if (!setup->is_dry_run && mkdir(SITE_FOLDER, 0755) == 0) (void)chmod(SITE_FOLDER, 0755);
     LOCAL_BUF(site, SETUP_FILE_MAX);
     setup->changes = 0;
-    if (!put_certificates(setup) || !follow_former(setup)) return false;
+    if (!put_certificates(setup)) return false;
+    if (setup->former[0] != '\0' && !may_keep_former(setup)) setup->former[0] = '\0';
     if (!setup->is_dry_run) add_site(&site, setup);
     bool is_written = setup_put(setup, SITE_FILE, buf_slice(&site), READ_BY_CADDY) &&
                       (!before->lacks_import || add_import(setup));

@@ -100,16 +100,26 @@ bool check_all_names_here(const struct setup *setup)
            (!setup->config.caddy.machine_names || serves_machine(setup, "127.0.0.1", NULL));
 }
 
-bool check_name_everywhere(const struct setup *setup)
+static bool is_renaming(const struct setup *setup)
 {
-    bool works = check_https_here(setup, NULL);
-    for (size_t i = 0; works && i < setup->members_count; i++) {
-        char address[ADDRESS_MAX + 1];
+    return setup->former[0] != '\0' && !setup->former_redirects;
+}
+
+/* A browser does not try another machine after a TLS error. So the former name serves the chat
+ * until the new one works on all of them. */
+bool check_former_name(struct setup *setup)
+{
+    char address[ADDRESS_MAX + 1], text[URL_MAX + 16];
+    if (!is_renaming(setup) || !check_https_here(setup, NULL)) return true;
+    for (size_t i = 0; i < setup->members_count; i++) {
         text_copy(address, sizeof address, address_host(setup->members[i].address));
-        works = strcmp(setup->members[i].name, setup->config.node.name) == 0 ||
-                responds(setup, "/livez", address, "ok\n", NULL);
+        if (strcmp(setup->members[i].name, setup->config.node.name) != 0 &&
+            !responds(setup, "/livez", address, "ok\n", NULL))
+            return true;
     }
-    return works;
+    setup->former_redirects = true;
+    snprintf(text, sizeof text, "%s redirects\n", setup->former);
+    return setup_put(setup, SETUP_FORMER_FILE, slice_from(text), READ_BY_ALL);
 }
 
 bool check_is_forwarded(const struct setup *setup, const char *address)
@@ -220,11 +230,6 @@ bool await_quorum(const struct setup *setup)
         if (fetch(setup, url, NULL, &body, NULL) == 200) return true;
     }
     return false;
-}
-
-static bool is_renaming(const struct setup *setup)
-{
-    return setup->former[0] != '\0' && !setup->former_redirects;
 }
 
 /* Until a machine has learned of a new name, another site answers for it there, or none. */

@@ -76,9 +76,8 @@ static int check_secret_file(bool *must_write, const struct config *config,
     char test[PATH_MAX];
     snprintf(test, sizeof test, "%s.new", path);
     if (*must_write && file_replace(test, slice_of("")) == 0 && unlink(test) == 0) return 0;
-    if (*must_write) {
+    if (*must_write)
         return errmsg_fail(errmsg, ERR_CONFIG, "%s cannot be written: %s", path, strerror(errno));
-    }
     bool is_right =
         secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
     crypto_forget(&secret, sizeof secret);
@@ -131,11 +130,11 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     if (join_was_used(folder, config->cluster.join_token)) return 0;
     if (data_dir_is_used(path, NULL)) {
         if (access(folder, F_OK) == 0) return 0; /* it has joined with an earlier token */
-        errmsg_set(errmsg,
-                   "%s belongs to a cluster already, and a join token needs an empty directory. "
-                   "Move the directory away, or start without the token",
-                   path);
-        return ERR_CONFIG;
+        return errmsg_fail(
+            errmsg, ERR_CONFIG,
+            "%s belongs to a cluster already, and a join token needs an empty directory. "
+            "Move the directory away, or start without the token",
+            path);
     }
     int rv = data_dir_open(&dir, path, config->node.name, errmsg);
     if (rv != 0) return rv;

@@ -243,7 +243,8 @@ bool services_start(struct setup *setup, bool is_join)
 static bool follow_site(struct setup *setup)
 {
     setup->own_problem.text[0] = '\0';
-    if (!put_members(setup) || (setup_has_caddy(setup) && !caddy_apply(setup, CADDY_FOLLOW)))
+    if (!put_members(setup) || !check_former_name(setup) ||
+        (setup_has_caddy(setup) && !caddy_apply(setup, CADDY_FOLLOW)))
         return false;
     return setup->own_problem.text[0] == '\0' ||
            setup_fail(setup, "%s. Caddy keeps the old certificate.", setup->own_problem.text);

@@ -5,9 +5,11 @@
  * values are not in a second file, because an earlier release must start after a downgrade. The
  * checksum in the first line is right as long as nobody else has edited the file.
  */
+#include <ctype.h>
 #include <inttypes.h>
 
 #include "base/file.h"
+#include "base/text.h"
 #include "config/settings.h"
 #include "setup/setup.h"
 
@@ -32,6 +34,17 @@ bool settings_file_read(struct setup *setup)
     bool is_read = config_read(&setup->config, is_new ? NULL : CONFIG_DEFAULT_FILE, &errors) == 0;
     if (!is_read) setup_fail(setup, "%.*s", (int)errors.len - 1, errors.at);
     return is_read;
+}
+
+bool setup_is_name(struct slice name)
+{
+    bool is_valid = name.len > 0 && name.len <= URL_MAX - strlen("https://") &&
+                    text_is_alnum(name.at[0]) && isalpha((unsigned char)name.at[name.len - 1]);
+    for (size_t i = 0; is_valid && i < name.len; i++) {
+        char c = name.at[i];
+        is_valid = (text_is_alnum(c) && !isupper((unsigned char)c)) || c == '-' || c == '.';
+    }
+    return is_valid;
 }
 
 const char *setup_name(const struct setup *setup)

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "base/text.h"
 
 enum { TIMEOUT_MS = 60 * 1000, TIMEOUT_MAX_MS = 60 * 60 * 1000 };
 
@@ -37,17 +36,6 @@ static const struct option_spec setup_options[] = {
      .help = "The node's address for Caddy, if not 127.0.0.1:4000."},
     TIME_OPTION_ROW("timeout", TIMEOUT_MAX_MS, "Limit for each wait, 1s to 60m. Default: 60s."),
     {.name = "follow", .help = "For livetea-caddy.service: keep Caddy's site current."}};
-
-bool setup_is_name(struct slice name)
-{
-    bool is_valid = name.len > 0 && name.len <= URL_MAX - strlen("https://") &&
-                    text_is_alnum(name.at[0]) && isalpha((unsigned char)name.at[name.len - 1]);
-    for (size_t i = 0; is_valid && i < name.len; i++) {
-        char c = name.at[i];
-        is_valid = (text_is_alnum(c) && !isupper((unsigned char)c)) || c == '-' || c == '.';
-    }
-    return is_valid;
-}
 
 /* Also takes the name as a URL, and in upper case. */
 static int read_name(struct setup *setup, const struct args *args)

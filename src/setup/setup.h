@@ -57,9 +57,6 @@ struct setup {
 
 extern const struct cli_command setup_command;
 
-/* Is it a DNS name in lower case, and so safe in a Caddyfile? */
-bool setup_is_name(struct slice name);
-
 static inline bool setup_has_caddy(const struct setup *setup)
 {
     const struct config *config = &setup->config;
@@ -112,6 +109,8 @@ bool setup_install(struct setup *setup);
 
 /* Reads the file into `config`, without derived values. Ignores the package's sample. */
 bool settings_file_read(struct setup *setup);
+/* Is it a DNS name in lower case, and so safe in a Caddyfile? */
+bool setup_is_name(struct slice name);
 /* The name that people type. */
 const char *setup_name(const struct setup *setup);
 /* This machine's name for caddy.machine_names: "tea-1.chat.example.com". Returns `out`. */
@@ -135,8 +134,8 @@ bool check_caddy(const struct setup *setup);
 bool check_no_chat(const struct setup *setup);
 /* Does this machine's Caddy have its certificates, and reach a ready node? Prints nothing. */
 bool check_all_names_here(const struct setup *setup);
-/* Does each member's Caddy have a certificate for the name? Prints nothing. */
-bool check_name_everywhere(const struct setup *setup);
+/* Records that the former name may redirect, once every member has the new one. */
+bool check_former_name(struct setup *setup);
 /* Does the address lead to this machine's site, for example through NAT? Prints nothing. */
 bool check_is_forwarded(const struct setup *setup, const char *address);
 /* Waits briefly until the node is ready. Prints nothing. */

@@ -99,7 +99,7 @@ endforeach()
 # Start the longest tests first, so that none runs alone at the end.
 set_tests_properties(e2e.setup e2e.members e2e.admin e2e.restart e2e.damage e2e.disk_full PROPERTIES COST 200)
 # These mostly wait, so they run beside the browsers.
-set_tests_properties(e2e.attacks e2e.gap e2e.push e2e.receivers e2e.watching PROPERTIES COST 250)
+set_tests_properties(e2e.attacks e2e.gap e2e.push e2e.receivers e2e.watching e2e.year PROPERTIES COST 250)
 # Only one cluster can have the fixtures' addresses. Without the lock, these would wait for each
 # other while the cores are idle.
 foreach(name accounts backup deleting deleting_shapes erased moderation team_switch upgrade)
