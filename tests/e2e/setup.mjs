@@ -149,6 +149,17 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.equal(await tea.must(`cat ${file}`), edited);
   });
 
+  test('the old name serves while the new one gets no certificate, and can come back', limit, async () => {
+    const signIn = async origin => (await secure(`https://${chat}/api/sessions`, { ca: authority.root, method: 'POST', ms: deadline(10_000),
+      headers: { origin, 'accept-language': 'en', 'content-type': 'application/json' }, body: JSON.stringify({ login: 'stranger', password: 'not the password' }) })).status;
+    names.set('tea.example.org', ['10.0.0.1']);
+    await assertFails('tea.example.org --timeout 3s', /tea\.example\.org points to 10\.0\.0\.1/);
+    await until('the node takes a form from the old name', async () => (await signIn(`https://${chat}`)) === 401, 10_000, 500);
+    assert.equal(await signIn('https://chat-example.com'), 403);
+    assert.match(await tea.must(`livetea setup ${chat}; rm /etc/livetea/former-name`), /chat\.example\.com is up/);
+    await until('the other name is gone', async () => !(await tea.must('cat /etc/caddy/livetea/site.caddy')).includes('example.org'), 20_000, 200);
+  });
+
   test('a restart fails if the node cannot start', limit, async () => {
     await tea.must("printf '[files]\nmax_size = plenty\n' >>/etc/livetea/livetea.conf");
     assert.equal((await tea.run('systemctl restart livetea')).code, 1);
