@@ -15,7 +15,7 @@ set_tests_properties(e2e.pack_static PROPERTIES
     LABELS e2e FIXTURES_SETUP static RUN_SERIAL ON TIMEOUT 3600 COST 3000)
 livetea_tier(system e2e.pack_static)
 
-# The end-to-end files of the core tier run again with it, except one test, which needs LD_PRELOAD.
+# The end-to-end files of the core tier run again with it. Tests that need LD_PRELOAD skip.
 get_property(tests DIRECTORY PROPERTY TESTS)
 foreach(test ${tests})
     get_property(tier TEST ${test} PROPERTY LIVETEA_TIER)
@@ -24,13 +24,14 @@ foreach(test ${tests})
     endif()
     string(REPLACE e2e. "" name ${test})
     add_test(NAME e2e.static.${name} COMMAND ${LIVETEA_NODE} --test-reporter=spec
-        "--test-name-pattern=^(?!a lapsed session reads nothing)" ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
+        ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
     foreach(property LABELS TIMEOUT COST RESOURCE_LOCK ENVIRONMENT)
         get_property(value TEST ${test} PROPERTY ${property})
         list(TRANSFORM value REPLACE "^LIVETEA_BIN=.*"
             LIVETEA_BIN=${static}/package/livetea-${PROJECT_VERSION}-linux-${native})
         set_property(TEST e2e.static.${name} PROPERTY ${property} ${value})
     endforeach()
+    set_property(TEST e2e.static.${name} APPEND PROPERTY ENVIRONMENT LIVETEA_STATIC=1)
     set_tests_properties(e2e.static.${name} PROPERTIES FIXTURES_REQUIRED static)
     livetea_tier(system e2e.static.${name})
 endforeach()

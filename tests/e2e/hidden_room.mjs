@@ -331,8 +331,9 @@ test('a session or token that lacks a required second factor reads nothing', lim
 });
 
 const fakeTime = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`).find(file => fs.existsSync(file));
+const noFakeTime = process.env.LIVETEA_STATIC ? 'a static program cannot load libfaketime' : !fakeTime && 'needs libfaketime';
 
-test('a lapsed session reads nothing', { ...limit, skip: !fakeTime && 'needs libfaketime' }, async () => {
+test('a lapsed session reads nothing', { ...limit, skip: noFakeTime }, async () => {
   const restart = async () => {
     await node.stop();
     await node.start(['--http-behind-proxy', 'true', '--http-public-url', node.url, '--http-user-header', 'X-User']).ready();
