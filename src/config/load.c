@@ -154,12 +154,6 @@ int config_read(struct config *config, const char *path, struct buf *errors)
     return errors->len > 0 ? ERR_CONFIG : 0;
 }
 
-static void set_first_error(struct errmsg *errmsg, const struct buf *errors)
-{
-    struct slice first = slice_first(buf_slice(errors), slice_find(buf_slice(errors), '\n'));
-    errmsg_set(errmsg, "%.*s", (int)first.len, first.at);
-}
-
 int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_input *input,
                        struct errmsg *errmsg)
 {
@@ -169,11 +163,8 @@ int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_
     struct load load = {.config = config, .errors = &errors, .warnings = &warnings, .last = -1};
     read_all(&load, input);
     load_derive_paths(&load, false);
-    int rv = errors.len > 0 ? ERR_CONFIG : 0;
-    if (rv != 0)
-        set_first_error(errmsg, &errors);
-    else
-        memcpy(path, config->node.secret_file, sizeof config->node.secret_file);
+    int rv = load_fail(&errors, errmsg);
+    if (rv == 0) memcpy(path, config->node.secret_file, sizeof config->node.secret_file);
     mem_free(config);
     return rv;
 }
@@ -183,9 +174,8 @@ int config_load_again(struct config *now, const struct config *config, struct sl
 {
     LOCAL_BUF(errors, REPORT_MAX);
     LOCAL_BUF(warnings, REPORT_MAX);
-    int rv = load_all(now, &config->input, shared, &errors, &warnings);
-    if (rv != 0) set_first_error(errmsg, &errors);
-    return rv;
+    (void)load_all(now, &config->input, shared, &errors, &warnings);
+    return load_fail(&errors, errmsg);
 }
 
 int config_log_level_now(const struct config *config, int *level, struct errmsg *errmsg)

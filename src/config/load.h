@@ -38,6 +38,8 @@ void load_add_place(struct buf *out, const struct config *config, const struct s
                     struct slice value);
 /* Reports an error of a setting, with its value. */
 void load_report(struct load *load, const char *section, const char *key, const char *problem);
+/* Returns 0 if there are no errors, or else ERR_CONFIG with the first. */
+int load_fail(const struct buf *errors, struct errmsg *errmsg);
 /* Sets a value, or reports what is wrong with it. `place`: its index in the settings. */
 void load_set(struct load *load, int place, struct slice value, struct config_origin origin);
 /* The same for a value from the file or the environment, without its quotes. */

@@ -97,8 +97,10 @@ static void derive_joined(struct load *load)
         buf_printf(load->errors, "%s\n", errmsg.text);
     for (struct slice lines = buf_slice(&text), value; lines.len > 0;) {
         int place = welcome_next_setting(&lines, &value);
-        if (place >= 0 && config->origins[place].source == CONFIG_DEFAULT)
-            load_set(load, place, value, (struct config_origin){.source = CONFIG_CLUSTER});
+        if (place < 0 || config->origins[place].source != CONFIG_DEFAULT) continue;
+        /* The node's user can write these lines, so root's services open no file that they name. */
+        if (geteuid() == 0 && strcmp(settings[place].argument, "FILE") == 0) continue;
+        load_set(load, place, value, (struct config_origin){.source = CONFIG_CLUSTER});
     }
     derive_joined_file(config->node.hooks_file, config, WELCOME_HOOKS);
     derive_joined_file(config->accounts.oidc_secret_file, config, WELCOME_OIDC);
@@ -304,18 +306,12 @@ static void check_provider(struct load *load)
         load_report(load, "accounts", "oidc_secret_file", "cannot be read");
 }
 
-static void check_zones(struct load *load)
+static void check_zone(struct load *load, const char *name, const char *urls)
 {
-    const struct {
-        const char *key, *value;
-    } urls[] = {{"public_url", load->config->http.public_url},
-                {"allowed_origins", load->config->http.allowed_origins}};
-    for (size_t i = 0; i < sizeof urls / sizeof *urls; i++) {
-        if (strchr(urls[i].value, '%') == NULL) continue;
-        int place = settings_find(slice_of("http"), slice_from(urls[i].key));
-        load_add_place(load->warnings, load->config, &settings[place], slice_from(urls[i].value));
-        buf_add(load->warnings, slice_of("browsers cannot open an IPv6 address with a zone (%)\n"));
-    }
+    if (strchr(urls, '%') == NULL) return;
+    const struct setting *setting = &settings[settings_named(slice_from(name))];
+    load_add_place(load->warnings, load->config, setting, slice_from(urls));
+    buf_add(load->warnings, slice_of("browsers cannot open an IPv6 address with a zone (%)\n"));
 }
 
 static void check_timezone(struct load *load)
@@ -365,6 +361,7 @@ void load_complete(struct load *load, bool has_errors)
     derive_cluster(load);
     load_check_shared(load);
     check_secret(load);
-    check_zones(load);
+    check_zone(load, "http.public_url", load->config->http.public_url);
+    check_zone(load, "http.allowed_origins", load->config->http.allowed_origins);
     if (load->errors->len == before) check_ports(load);
 }

@@ -56,6 +56,13 @@ void load_report(struct load *load, const char *section, const char *key, const 
     report(load, place, buf_slice(&value), problem);
 }
 
+int load_fail(const struct buf *errors, struct errmsg *errmsg)
+{
+    if (errors->len == 0) return 0;
+    return errmsg_fail(errmsg, ERR_CONFIG, "%.*s", (int)slice_find(buf_slice(errors), '\n'),
+                       errors->at);
+}
+
 /* ---- one value ---- */
 
 void load_set(struct load *load, int place, struct slice value, struct config_origin origin)
@@ -64,6 +71,10 @@ void load_set(struct load *load, int place, struct slice value, struct config_or
     load->config->origins[place] = origin;
     const char *problem = setting_set(load->config, setting, value);
     uint64_t bytes;
+    /* In a welcome, a second line would be another setting. */
+    if (origin.source == CONFIG_SHARED && slice_contains(value, "\n") &&
+        strcmp(setting->key, "hooks") != 0)
+        problem = "must be one line";
     if (problem != NULL) {
         report(load, place, value, problem);
     } else if (setting->kind == SETTING_SIZE && slice_to_u64(value, &bytes) && bytes > 0 &&

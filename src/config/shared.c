@@ -18,8 +18,7 @@ enum { PATH_SIZE = CONFIG_PATH_MAX + 32, ERRORS_MAX = 4096 };
 static struct json *parse(struct slice text)
 {
     struct json *json = NULL;
-    struct errmsg errmsg;
-    return text.len > 0 && json_parse(&json, text, &errmsg) == 0 ? json : NULL;
+    return text.len > 0 && json_parse(&json, text, NULL) == 0 ? json : NULL;
 }
 
 static const struct json *member(const struct json *object, size_t place)
@@ -168,12 +167,9 @@ static int check_changes(const struct json *changes, struct errmsg *errmsg)
     if (json_type(changes) != JSON_T_OBJECT || json_count(changes) == 0)
         return errmsg_fail(errmsg, ERR_CONFIG, "The body must be an object with settings");
     for (const struct json *value; (value = json_member(changes, &walk, &name)) != NULL;) {
-        struct slice text = json_slice(value);
         if (check_name(name, errmsg) != 0) return ERR_CONFIG;
         if (!json_is_string(value) && !json_is_null(value))
             return errmsg_fail(errmsg, ERR_CONFIG, "A value must be a string, or null");
-        if (slice_find(text, '\n') < text.len && !slice_is(name, "node.hooks"))
-            return errmsg_fail(errmsg, ERR_CONFIG, "%.*s must be one line", (int)name.len, name.at);
     }
     return 0;
 }
@@ -209,9 +205,7 @@ int shared_change(struct buf *out, struct slice old, const struct json *changes,
         buf_add(&errors, slice_of("The shared settings may have 16 KiB together\n"));
     json_free(before);
     mem_free(load.config);
-    if (errors.len == 0) return 0;
-    return errmsg_fail(errmsg, ERR_CONFIG, "%.*s", (int)slice_find(buf_slice(&errors), '\n'),
-                       errors.at);
+    return load_fail(&errors, errmsg);
 }
 
 void shared_add_json(struct buf *out, struct slice text, const struct config *config)

@@ -56,5 +56,7 @@ bool welcome_read(struct welcome *welcome, struct slice bytes)
 int welcome_next_setting(struct slice *lines, struct slice *value)
 {
     *value = slice_cut(lines, '\n');
-    return settings_named(slice_cut(value, '='));
+    int place = settings_named(slice_cut(value, '='));
+    if (place < 0 || settings[place].sharing != SHARE_NEVER) return place;
+    return strcmp(settings[place].section, "cluster") == 0 ? place : -1; /* a node adds addresses */
 }

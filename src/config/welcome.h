@@ -26,5 +26,5 @@ int welcome_write(struct buf *out, const struct config *config, const struct sec
 bool welcome_read(struct welcome *welcome, struct slice bytes);
 
 /* Removes the first line from the part `settings`, and sets its value. Returns the setting's index,
- * or -1 if this release does not know it. */
+ * or -1 if this release does not know it or never copies it, such as backup.command. */
 int welcome_next_setting(struct slice *lines, struct slice *value);

@@ -139,6 +139,15 @@ else if (apart(import.meta.url)) describe('green', () => {
     await green(one);
   });
 
+  test("root's services take no command and no path from the node's directory", limit, async () => {
+    await three.must('cd /var/lib/livetea; mkdir joined; cp -p /etc/livetea/secret .; cat >joined/settings',
+      { input: 'backup.command=touch /root/ran\ncaddy.certificate_file=/root/chat.pem\ncaddy.key_file=/root/chat.key\n' });
+    await three.must('systemctl start livetea-backup; systemctl stop livetea-caddy; rm /var/lib/livetea/check-https; systemctl start livetea-caddy');
+    const failed = await until('it has been checked', () => three.must('cat /var/lib/livetea/check-https'), 30_000, 200);
+    await three.must('cd /var/lib/livetea; rm -r joined secret');
+    assert.deepEqual([failed.trim(), (await three.run('test -e /root/ran')).code], ['0', 1]);
+  });
+
   test('an own certificate: a warning before its end, an alarm after it, and no expired one is installed', limit, async () => {
     const serves = ca => until('Caddy shows it', async () => (await ask(one, '/livez', { ca })).status === 200, 40_000, 200);
     const valid = putCertificate(one, 13 * DAY);

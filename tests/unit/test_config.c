@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "base/reserve.h"
+#include "config/reserves.h"
 #include "config/settings.h"
 
 #define SECRET_LINE "0123456789012345678901234567890123456789\n"
@@ -130,6 +132,67 @@ static void shared_settings_rank_between_own_ones_and_copies(void **state)
     assert_int_equal(rate_with_shared(*state, text), 7);
     *strrchr(text, '3') = '4';
     assert_int_equal(rate_with_shared(*state, text), 4);
+}
+
+/* A backup may have any text. A second line would be another setting for a node that joins. */
+static void a_shared_value_has_one_line(void **state)
+{
+    static struct config now;
+    struct fixture *fixture = *state;
+    struct errmsg errmsg;
+    struct slice shared = slice_of("{\"ui.title\":\"Tea\\ncaddy.key_file=/root/key\","
+                                   "\"backup.command\":\"true\",\"node.hooks\":\"# a\\n# b\"}");
+    assert_loads(fixture, "");
+    assert_int_equal(config_load_again(&now, &fixture->config, shared, &errmsg), 0);
+    assert_string_equal(now.ui.title, "Live Tea");
+    assert_string_equal(now.backup.command, "");
+    assert_string_equal(now.node.hooks, "# a\n# b");
+}
+
+/* Writes a file in the data directory. A NULL text removes it. */
+static void put_data(const struct fixture *fixture, const char *name, const char *text)
+{
+    char path[256], joined[256];
+    snprintf(path, sizeof path, "%s/%s", fixture->data_dir, name);
+    snprintf(joined, sizeof joined, "%s/joined", fixture->data_dir);
+    if (text == NULL) {
+        unlink(path);
+        rmdir(joined);
+        rmdir(fixture->data_dir);
+        return;
+    }
+    mkdir(fixture->data_dir, 0700);
+    mkdir(joined, 0700);
+    write_file(path, text, 0600);
+}
+
+/* The node's user can write that file, and root's services load it too. */
+static void a_join_token_brings_no_command_and_no_folder(void **state)
+{
+    struct fixture *fixture = *state;
+    put_data(fixture, "joined/settings",
+             "backup.command=true\nbackup.dir=/etc\nnode.data_dir=/etc\nchat.rate=7\n"
+             "cluster.listen=127.0.0.1:7007\n");
+    int rv = load(fixture, "");
+    put_data(fixture, "joined/settings", NULL);
+    assert_int_equal(rv, 0);
+    assert_int_equal(fixture->config.chat.rate, 7);
+    assert_string_equal(fixture->config.cluster.listen, "127.0.0.1:7007");
+    assert_string_equal(fixture->config.backup.command, "");
+    assert_string_equal(fixture->config.backup.dir, "/var/backups/livetea");
+    assert_string_equal(fixture->config.node.data_dir, fixture->data_dir);
+}
+
+static void commands_keep_the_shared_reserve_despite_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    put_data(fixture, "VERSION", "");
+    put_data(fixture, "shared-settings", "{\"files.min_free\":\"9TiB\"}");
+    write_file(fixture->file, "[node]\nname = tea-1\n[files]\nmax_size = 500\n", 0644);
+    reserves_keep_local(fixture->environment, fixture->file);
+    put_data(fixture, "VERSION", NULL);
+    put_data(fixture, "shared-settings", NULL);
+    assert_int_equal(reserve_at(0)->bytes, 9ull << 40);
 }
 
 /* ---- values ---- */
@@ -701,6 +764,9 @@ int main(void)
         TEST(http_inside_lists_addresses_and_networks),
         TEST(addresses_of_two_listeners_must_differ),
         TEST(text_after_a_section_is_read),
+        TEST(a_shared_value_has_one_line),
+        TEST(a_join_token_brings_no_command_and_no_folder),
+        TEST(commands_keep_the_shared_reserve_despite_a_warning),
         TEST(shared_settings_rank_between_own_ones_and_copies),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
