@@ -51,7 +51,7 @@ static int load(const struct args *args, struct config *config, struct buf *warn
         .argc = args->argc, .argv = args->argv, .environment = args->cli->environment};
     int rv = config_load(config, &input, &errors, warnings);
     print(args->cli->err, &errors);
-    return rv;
+    return rv == 0 ? CLI_DONE : CLI_USAGE;
 }
 
 static void settings_help(const struct cli *cli)
@@ -103,8 +103,7 @@ static void fit_connections(struct config *config)
     uint64_t most = limit.rlim_cur > 2 * (rlim_t)FDS_RESERVE ? limit.rlim_cur - FDS_RESERVE
                                                              : limit.rlim_cur / 2;
     if (most >= config->http.max_connections) return;
-    int place = settings_find(slice_of("http"), slice_of("max_connections"));
-    if (config->origins[place].source != CONFIG_DEFAULT)
+    if (config_source_of(config, "http.max_connections") != CONFIG_DEFAULT)
         log_warn("fewer connections than asked for",
                  "max_connections=%u fits=%" PRIu64 " fd_limit=%ju",
                  (unsigned)config->http.max_connections, most, (uintmax_t)limit.rlim_cur);
@@ -160,8 +159,7 @@ static int use_join_token(const struct args *args, struct config *config, struct
         return rv == ERR_IO || rv == ERR_FULL ? CLI_REJECTED : CLI_USAGE;
     }
     buf_reset(warnings);
-    rv = load(args, config, warnings);
-    return rv == 0 ? CLI_DONE : CLI_USAGE;
+    return load(args, config, warnings);
 }
 
 static int run_serve(const struct args *args)
@@ -169,7 +167,7 @@ static int run_serve(const struct args *args)
     struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(warnings, TEXT_MAX);
     harden();
-    int code = load(args, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
+    int code = load(args, config, &warnings);
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
         code = use_join_token(args, config, &warnings);
     if (code == CLI_DONE) code = start(args->cli, config, &warnings);
@@ -257,7 +255,7 @@ static int run_check_config(const struct args *args)
     struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(warnings, TEXT_MAX);
     LOCAL_BUF(text, TEXT_MAX);
-    int code = load(args, config, &warnings) == 0 ? CLI_DONE : CLI_USAGE;
+    int code = load(args, config, &warnings);
     print(args->cli->err, &warnings);
     if (code == CLI_DONE) code = check_paths(args->cli, config);
     if (code == CLI_DONE) {

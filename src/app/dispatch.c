@@ -156,10 +156,9 @@ static bool find_caller(struct request_context *ctx, const struct http_request *
 /* Removes "/api/by-token" (auth/authenticate.h) from the path. Returns false if it is not there. */
 static bool take_token_prefix(struct http_request *request)
 {
-    struct slice prefix = slice_of("/api/by-token");
-    if (!slice_starts(request->path, prefix)) return false;
-    request->path = slice_skip(request->path, prefix.len);
-    request->target = slice_skip(request->target, prefix.len);
+    const char *prefix = "/api/by-token";
+    if (!slice_take(&request->path, prefix)) return false;
+    request->target = slice_skip(request->target, strlen(prefix));
     return true;
 }
 

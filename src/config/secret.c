@@ -105,26 +105,20 @@ int secret_read(struct secret *secret, const char *path, struct errmsg *errmsg)
         errmsg_set(errmsg, "%s: %s", path, strerror(errno));
         return errno == ENOENT || errno == ENOTDIR ? ERR_NOT_FOUND : ERR_IO;
     }
-    int rv = 0;
-    if (fstat(file, &about) != 0) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-        rv = ERR_IO;
-    } else if (!S_ISREG(about.st_mode)) {
-        errmsg_set(errmsg, "%s: not a file", path);
-        rv = ERR_FORMAT;
-    } else if ((about.st_mode & forbidden_bits(&about)) != 0) {
-        errmsg_set(errmsg, "%s: mode %04o lets others read it; chmod 600 it", path,
-                   (unsigned)(about.st_mode & 07777));
-        rv = ERR_DENIED;
-    } else if (file_read(file, text, sizeof text, &len) != 0) {
-        errmsg_set(errmsg, "%s: %s", path, strerror(errno));
-        rv = ERR_IO;
-    } else if (len > FILE_MAX) {
-        errmsg_set(errmsg, "%s: longer than two secrets", path);
-        rv = ERR_FORMAT;
-    } else {
+    int rv;
+    if (fstat(file, &about) != 0)
+        rv = errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
+    else if (!S_ISREG(about.st_mode))
+        rv = errmsg_fail(errmsg, ERR_FORMAT, "%s: not a file", path);
+    else if ((about.st_mode & forbidden_bits(&about)) != 0)
+        rv = errmsg_fail(errmsg, ERR_DENIED, "%s: mode %04o lets others read it; chmod 600 it",
+                         path, (unsigned)(about.st_mode & 07777));
+    else if (file_read(file, text, sizeof text, &len) != 0)
+        rv = errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
+    else if (len > FILE_MAX)
+        rv = errmsg_fail(errmsg, ERR_FORMAT, "%s: longer than two secrets", path);
+    else
         rv = parse(secret, slice_make(text, len), path, errmsg);
-    }
     close(file);
     crypto_forget(text, sizeof text);
     return rv;
