@@ -110,4 +110,6 @@ endforeach()
 # bad_clients.mjs compares times, so it needs a release build and no other load. Run it by hand:
 #   LIVETEA_BIN=build/release/src/app/livetea node --test tests/e2e/bad_clients.mjs
 
+include(${CMAKE_CURRENT_SOURCE_DIR}/Static.cmake)
+
 livetea_label_tests()
