@@ -68,7 +68,7 @@ struct generation { /* of the settings */
 };
 
 struct server {
-    const struct config *config;          /* in use */
+    const struct config *_Atomic config;  /* in use; on_damage reads it on any thread */
     struct generation *generation, *used; /* the newest, and the newest that has worked */
     struct data_dir dir;
     struct secret secret;
