@@ -88,6 +88,7 @@ printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' "$HOST" >/etc/hosts
 if [ -n "$SYSTEM" ]; then
   echo "$HOST" >/etc/hostname
   mount -t cgroup2 none /sys/fs/cgroup
+  mount --bind -o ro /proc/sys /proc/sys # or systemd changes the real machine's kernel settings
   mount --make-rshared / # or units get no credentials
   echo up
   exec env -i container=test /lib/systemd/systemd
