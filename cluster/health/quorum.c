@@ -266,8 +266,10 @@ static void add_settings(struct causes *causes, const struct cluster_status *clu
         const struct member_status *member = &cluster->members[i];
         struct slice values = slice_from(member->settings.values);
         if (member->state == MEMBER_AWAY) continue;
-        if (member->settings.problem[0] != '\0')
+        if (member->settings.problem[0] != '\0') {
             add(causes, "%s %s", member->name, member->settings.problem);
+            continue; /* `config set` would not help */
+        }
         if (values.len == 0 || word.len > 0) continue;
         if (first == NULL) first = member;
         word = missing_word(slice_from(first->settings.values), values);

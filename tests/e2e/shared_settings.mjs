@@ -190,7 +190,7 @@ test("a node's own value wins, and status names it", limit, async () => {
   await restart(node, ['--files-max-size', '2KiB']);
   await names(/files.max_size differs between tea-1 and tea-2/);
   await config('set files.max_size 4KiB');
-  await names(/tea-2 has a value of its own that differs from the shared files.max_size/);
+  await names(/tea-2 has a value of its own that differs from the shared files.max_size\.(?!.*config set)/);
   assert.deepEqual([await uploadOf(node, 3000), await uploadOf(cluster.nodes[0], 3000)], [413, 201]);
   await config('set files.max_size 2KiB');
   await isQuiet();
