@@ -15,10 +15,12 @@
 
 #define fail(cli, ...) cli_report(cli, "nightly-backup", CLI_REJECTED, __VA_ARGS__)
 
-static int make_backup(const struct cli *cli, char *dir)
+/* With a NULL `secret_file`, `backup` takes it from the settings, which must have no error. */
+static int make_backup(const struct cli *cli, char *dir, char *secret_file)
 {
     char day[8], file[PATH_MAX], files[PATH_MAX];
-    static char words[][16] = {"--quiet", "--force", "--prune", "--keep-for", "--files"};
+    static char words[][16] = {"--quiet",    "--force", "--prune",
+                               "--keep-for", "--files", "--secret-file"};
     time_t now = clock_wall_ms() / 1000;
     (void)strftime(day, sizeof day, "%a", localtime_r(&now, &(struct tm){0}));
     snprintf(file, sizeof file, "%s/%s.bak", dir, day);
@@ -27,17 +29,20 @@ static int make_backup(const struct cli *cli, char *dir)
     /* Any other missing parent may be a disk that is not mounted. */
     if ((mkdir(dir, 0700) != 0 && errno != EEXIST) || chdir(dir) != 0)
         return fail(cli, "backup.dir %s: %s", dir, strerror(errno));
-    char *const argv[] = {file, words[0], words[1], words[2], words[3], dir, words[4], files};
-    return cli_call(cli, &backup_command, sizeof argv / sizeof *argv, argv);
+    char *const argv[] = {file, words[0], words[1], words[2], words[3],
+                          dir,  words[4], files,    words[5], secret_file};
+    int argc = (int)(sizeof argv / sizeof *argv) - (secret_file == NULL ? 2 : 0);
+    return cli_call(cli, &backup_command, argc, argv);
 }
 
 static int run_command(const struct cli *cli, char *command)
 {
-    char shell[] = "/bin/sh", option[] = "-ec";
+    /* With sh, `tar | ssh` would succeed although tar has failed. */
+    char shell[] = "bash", options[] = "-ceo", pipefail[] = "pipefail";
+    char *const argv[] = {shell, options, pipefail, command, NULL};
     pid_t pid;
     int status;
-    int error = posix_spawn(&pid, shell, NULL, NULL, (char *[]){shell, option, command, NULL},
-                            cli->environment);
+    int error = posix_spawnp(&pid, shell, NULL, NULL, argv, cli->environment);
     if (error != 0 || waitpid(pid, &status, 0) != pid)
         return fail(cli, "backup.command cannot be run: %s", strerror(error != 0 ? error : errno));
     if (!WIFEXITED(status)) return fail(cli, "backup.command got signal %d", WTERMSIG(status));
@@ -64,7 +69,8 @@ static int run_nightly(const struct args *args)
     if (!checks_load(data_dir, CHECK_BACKUP_FILE, &failed, &age_ms))
         (void)checks_save(data_dir, CHECK_BACKUP_FILE, 0);
 
-    bool is_made = make_backup(cli, config->backup.dir) == 0;
+    char *secret_file = code == 0 ? NULL : config->node.secret_file;
+    bool is_made = make_backup(cli, config->backup.dir, secret_file) == 0;
     failed = is_made && code == 0 ? 0 : CHECK_BIT(CHECK_BACKUP);
     if (is_made && config->backup.command[0] != '\0' &&
         run_command(cli, config->backup.command) != 0)

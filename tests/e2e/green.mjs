@@ -10,6 +10,7 @@ import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { pack } from '../lib/deb.mjs';
+import { sectionsOf } from '../lib/guide.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { StandIn } from '../lib/providers.mjs';
@@ -146,6 +147,32 @@ else if (apart(import.meta.url)) describe('green', () => {
     const failed = await until('it has been checked', () => three.must('cat /var/lib/livetea/check-https'), 30_000, 200);
     await three.must('cd /var/lib/livetea; rm -r joined secret');
     assert.deepEqual([failed.trim(), (await three.run('test -e /root/ran')).code], ['0', 1]);
+  });
+
+  const backUpWith = async lines => {
+    await one.must(`cp /etc/livetea/livetea.conf good.conf; rm -f /var/backups/livetea/*.bak; printf '${lines}\\n' >>/etc/livetea/livetea.conf`);
+    const { code, out } = await one.run('systemctl start livetea-backup');
+    await one.must('cp good.conf /etc/livetea/livetea.conf');
+    return `${code} ${out}`;
+  };
+
+  test('backup.command fails if any part of a pipe fails', limit, async () => {
+    assert.match(await backUpWith('[backup]\\ncommand = tar -c missing | gzip >/mnt/copy.gz'), /^1 .*backup\.command exited with 2/s);
+  });
+
+  test('an error in the settings is named, but the backup is still made', limit, async () => {
+    assert.match(await backUpWith('[log]\\nlevl = info'), /^1 .*unknown key/);
+    await one.must('ls /var/backups/livetea/*.bak');
+  });
+
+  test("a failed backup does not hold up the guide's upgrade", limit, async () => {
+    await says(one, 1, /The last backup has failed on tea-1/);
+    for (const { commands } of sectionsOf('guide.md').get('Upgrade').slice(0, 2)) {
+      const loop = `timeout 30 sh -c '${/^until .*/m.exec(commands)[0]}'`;
+      await one.must(`${loop}; systemctl restart livetea; ${loop}; curl -fs localhost:4000/readyz`);
+    }
+    await one.must('systemctl start livetea-backup');
+    await green(one);
   });
 
   test('an own certificate: a warning before its end, an alarm after it, and no expired one is installed', limit, async () => {

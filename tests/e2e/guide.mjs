@@ -170,6 +170,10 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   step('Backup', async () => {
     assert.match(await guide.follow('Backup'), /^All is well\./m);
     for (const machine of guide.machines) await machine.must('systemctl is-enabled livetea-backup.timer; systemctl is-active livetea-backup.timer');
+    // Only a real systemd applies the unit's sandbox.
+    await guide.named('tea-1').must(`printf '[backup]\\ndir = /usr/local/backups\\ncommand = cp *.bak /root/copy\\n' >>/etc/livetea/livetea.conf
+      systemctl start livetea-backup
+      cmp /usr/local/backups/*.bak copy`);
   });
 
   step('the first machine is switched off for good; nothing is lost', async t => {
