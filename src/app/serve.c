@@ -68,7 +68,8 @@ struct generation { /* of the settings */
 };
 
 struct server {
-    const struct config *_Atomic config;  /* in use; on_damage reads it on any thread */
+    const struct config *config; /* in use */
+    const struct config *first; /* as at the start, so any thread may read it */
     struct generation *generation, *used; /* the newest, and the newest that has worked */
     struct data_dir dir;
     struct secret secret;
@@ -409,8 +410,8 @@ static int rebuild(struct event_store *store, struct errmsg *errmsg)
 static _Noreturn void end_damaged(struct server *server, const char *error_message)
 {
     char rejoin[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
-    snprintf(server->dir.node, sizeof server->dir.node, "%s", server->config->node.name);
-    data_dir_rejoin_words(&server->dir, server->config->cluster.advertise, rejoin);
+    snprintf(server->dir.node, sizeof server->dir.node, "%s", server->first->node.name);
+    data_dir_rejoin_words(&server->dir, server->first->cluster.advertise, rejoin);
     snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
     fatal(3, "data not usable", text);
 }
@@ -624,7 +625,7 @@ static void notify_systemd(void)
 int serve(const struct config *config)
 {
     struct server *server = mem_new(sizeof *server);
-    server->config = config;
+    server->config = server->first = config;
 
     log_info("starting", "version=%s node=%s data=%s config=%s secret=%s", LIVETEA_VERSION,
              config->node.name, config->node.data_dir, config->file[0] == '\0' ? "-" : config->file,

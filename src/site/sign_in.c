@@ -88,8 +88,10 @@ static void fill_sign_in(struct form_page *page, struct sign_in_page *view)
     view->signs_in = true;
     view->links = is_taken || form_page_typed(page, &action_sign_in, "then_link").len > 0;
     view->login = form_page_typed(page, &action_sign_in, "login");
-    if (is_taken) view->login = slice_from(page->task->login);
-    if (is_taken) view->f.error = slice_of("");
+    if (is_taken) {
+        view->login = slice_from(page->task->login);
+        view->f.error = slice_of("");
+    }
     view->password = typed_password(page, &action_sign_in, "password");
     view->code = typed_password(page, &action_sign_in, "code");
     view->at_code = form_page_blames(page, &action_sign_in, "code");
