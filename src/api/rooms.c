@@ -9,8 +9,8 @@
 #include "api/messages.h"
 #include "api/send.h"
 #include "base/json.h"
-#include "pages/directory.h"
 #include "base/mem.h"
+#include "pages/directory.h"
 
 enum { CARDS_PAGE = 1000, MEMBERS_PAGE = 1000 };
 

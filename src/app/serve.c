@@ -68,8 +68,8 @@ struct generation { /* of the settings */
 };
 
 struct server {
-    const struct config *config; /* in use */
-    const struct config *first; /* as at the start, so any thread may read it */
+    const struct config *config;          /* in use */
+    const struct config *first;           /* as at the start, so any thread may read it */
     struct generation *generation, *used; /* the newest, and the newest that has worked */
     struct data_dir dir;
     struct secret secret;

@@ -200,8 +200,7 @@ static bool may_be_browser(const struct http_request *request)
     if (http_header_is_there(request, "Sec-Fetch-Mode") &&
         !http_header_is_there(request, "Sec-Fetch-Site"))
         return false;
-    return http_header_is_there(request, "Accept-Language") ||
-           slice_contains(agent, "Gecko");
+    return http_header_is_there(request, "Accept-Language") || slice_contains(agent, "Gecko");
 }
 
 bool origins_accept(const struct origins *origins, const struct http_request *request)

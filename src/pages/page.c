@@ -16,7 +16,8 @@ void page_act(struct live_event *event, const struct deed *deed)
 void page_act_here(struct live_event *event, const struct action *action)
 {
     if (page_account(event->live) == NULL) return;
-    page_act(event, &(struct deed){action, route_room(event->live->route), .params = event->params});
+    page_act(event,
+             &(struct deed){action, route_room(event->live->route), .params = event->params});
 }
 
 void page_act_on(struct live_event *event, const struct action *action, struct slice room,

@@ -86,7 +86,7 @@ struct page {
     void (*shared_free)(void *shared);
     bool (*shared_lists)(void *shared, struct lists *lists);
     const char *path; /* for side_shared_new */
-    bool has_words; /* its route has the parameters "q", "in" and "before" */
+    bool has_words;   /* its route has the parameters "q", "in" and "before" */
 };
 
 #define PAGE_DECLARE(name, path) extern const struct page name##_page;

@@ -38,7 +38,8 @@ static bool has_words(struct slice text, const struct buf *folded_words, struct 
 
 static void choose_rooms(struct rooms_model *model, const struct live *live)
 {
-    struct cards cards = directory_list_rooms(page_accounts(live->host), page_catalog(live->host), &live->session->principal);
+    struct cards cards = directory_list_rooms(page_accounts(live->host), page_catalog(live->host),
+                                              &live->session->principal);
     size_t found = 0, first = paging_first(live->route, ROWS_MAX);
     LOCAL_BUF(words, FOLDED_MAX);
     LOCAL_BUF(scratch, FOLDED_MAX);
@@ -46,7 +47,7 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
     for (size_t i = 0; i < cards.count; i++) {
         const struct room_card *card = cards.items[i];
         if (card_is_direct(card) || (!has_words(card->name, &words, &scratch) &&
-            !has_words(card->state.description, &words, &scratch)))
+                                     !has_words(card->state.description, &words, &scratch)))
             continue;
         if (found++ >= first && model->count < ROWS_MAX) model->ids[model->count++] = card->id;
     }
@@ -215,5 +216,5 @@ static const struct view rooms_view = {
     .title = rooms_title,
 };
 
-const struct page rooms_page = {&rooms_view, side_shared_new, side_shared_free, side_shared_lists,
-                                .path = "/-/rooms", .has_words = true};
+const struct page rooms_page = {&rooms_view,       side_shared_new,    side_shared_free,
+                                side_shared_lists, .path = "/-/rooms", .has_words = true};

@@ -295,8 +295,7 @@ static void on_look(struct live_event *event)
     struct page_info info = {.number = say_number(payload, "number"),
                              .is_away = json_flag(payload, "away")};
     if (event->live == NULL || event->live->route->room_len == 0) return;
-    if (host->active != NULL)
-        host->active(host->owner, event->live, json_flag(payload, "active"));
+    if (host->active != NULL) host->active(host->owner, event->live, json_flag(payload, "active"));
     live_inform(event->live, PAGE_LOOKED, &info);
 }
 

@@ -172,5 +172,5 @@ static const struct view search_view = {
     .title = search_title,
 };
 
-const struct page search_page = {&search_view, side_shared_new, side_shared_free,
+const struct page search_page = {&search_view,      side_shared_new,     side_shared_free,
                                  side_shared_lists, .path = "/-/search", .has_words = true};

@@ -28,8 +28,7 @@ static int hint_of(struct slice query)
         if (!slice_take(&field, "e=")) continue;
         if (slice_is(field, "unknown")) return HINT_UNKNOWN;
         for (size_t i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
-            if (slice_is(field, chat_rejection_code(rejections[i])))
-                return (int)rejections[i];
+            if (slice_is(field, chat_rejection_code(rejections[i]))) return (int)rejections[i];
         }
         break;
     }

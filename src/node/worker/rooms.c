@@ -149,7 +149,8 @@ static void *make_shared(struct rooms *rooms, const struct page *page, struct ro
     struct shared_options options = {.zone = zone,
                                      .is_status_apart = config->http.admin_listen[0] != '\0' ||
                                                         config->http.behind_proxy,
-                                     .ui_title = slice_from(config->ui.title), .path = page->path};
+                                     .ui_title = slice_from(config->ui.title),
+                                     .path = page->path};
     if (room != NULL) {
         options.room = room_access_name(room->access);
         options.bodies = &room->bodies;
