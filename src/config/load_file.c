@@ -28,12 +28,17 @@ static void blank_quotes(char *text, size_t len)
     }
 }
 
+static void restore_semicolons(struct buf *text)
+{
+    for (size_t i = 0; i < text->len; i++) {
+        if (text->at[i] == HIDDEN_SEMICOLON) text->at[i] = ';';
+    }
+}
+
 static void finish_value(struct load *load)
 {
     struct buf *value = &load->value;
-    for (size_t i = 0; i < value->len; i++) {
-        if (value->at[i] == HIDDEN_SEMICOLON) value->at[i] = ';';
-    }
+    restore_semicolons(value);
     if (load->last >= 0 && settings[load->last].is_list) blank_quotes(value->at, value->len);
     if (load->last >= 0)
         load_set_written(load, load->last, buf_slice(value),
@@ -277,6 +282,7 @@ static void parse_file(struct load *load, char *text)
     buf_init(&load->value, CONFIG_FILE_BYTES_MAX);
     ini_parse_stream(read_line, load, on_key, load); /* its errors are already reported */
     finish_value(load);
+    restore_semicolons(load->errors); /* in the names of unknown keys and sections */
     buf_close(&load->value);
 }
 
