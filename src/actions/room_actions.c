@@ -16,6 +16,7 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
     const struct account *named = accounts_find_namesake(task->tables.accounts, shown, except);
     const struct account *twin =
         named == NULL ? NULL : accounts_find_namesake(task->tables.accounts, shown, named);
+    const char *hint = slice_find(shown, ' ') < shown.len ? " Put commas between logins." : "";
     if (twin != NULL)
         errmsg_set(&message, "'%.*s' may be @%s or @%s. Type the login of the person you mean.",
                    (int)shown.len, shown.at, named->login, twin->login);
@@ -25,8 +26,7 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
     else
         errmsg_set(&message, "Nobody has the login %s'%.*s'.%s",
                    params_has(&task->params, "people") ? "or the whole name " : "", (int)shown.len,
-                   shown.at,
-                   slice_find(shown, ' ') < shown.len ? " Put commas between logins." : "");
+                   shown.at, hint);
     return task_fail(task, 404, chat_rejection_code(CHAT_NO_ACCOUNT), "members", message.text);
 }
 

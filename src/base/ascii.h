@@ -24,7 +24,7 @@ static inline void ascii_write_hex(char *out, const void *bytes, size_t len)
 /* Like slice_is, but ignores the case of ASCII letters. `word` is not empty. */
 static inline bool ascii_is(struct slice text, const char *word)
 {
-    return text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
+    return text.at != NULL && text.len == strlen(word) && strncasecmp(text.at, word, text.len) == 0;
 }
 
 /* Is the character or code point one of `signs`? False for NUL and for all that is not ASCII. */
