@@ -30,6 +30,15 @@ export default [
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
   },
   {
+    // Debian 12 has Node.js 18, which lacks these. file_cases.mjs uses crypto only in a page.
+    files: ['{tests,scripts}/**/*.mjs'],
+    ignores: ['tests/lib/file_cases.mjs'],
+    rules: {
+      'no-restricted-globals': ['error', 'crypto'],
+      'no-restricted-properties': ['error', ...['toSorted', 'toReversed', 'toSpliced'].map(property => ({ property }))],
+    },
+  },
+  {
     files: ['assets/*.js'],
     // tsc checks names.
     rules: { quotes: ['error', 'double', { avoidEscape: true }], 'no-undef': 'off' },

@@ -156,7 +156,7 @@ test('the stock client follows a thread that grows, loses a line and moves on', 
   replies.push(...await more(3));
   await showsEnd();
   await must(node, `DELETE /api/rooms/growing/messages/${replies[40]}`, ola);
-  replies = replies.toSpliced(40, 1);
+  replies = replies.filter((_, i) => i !== 40);
   await showsEnd();
   replies.push(...await more(70));
   await showsEnd();
@@ -182,7 +182,7 @@ test('mentions and threads have next pages, and older ones replace those that go
   const firsts = await many(120, i => post('busy', `question ${i}`, {}, per));
   const mentions = [];
   for (let i = 0; i < firsts.length; i += 20) mentions.push(...await many(20, k => post('busy', '@per yes', { thread: firsts[i + k] })));
-  const newest = mentions.toReversed();
+  const newest = [...mentions].reverse();
   guest = await new Guest(node).signIn('per');
   await until('all are listed', async () => numbersIn((await guest.open('/-/mentions?page=2')).html, 'result-').length === 20);
   assert.deepEqual((await walk('/-/mentions', 'Next page')).map(html => numbersIn(html, 'result-')), [newest.slice(0, 100), newest.slice(100)]);

@@ -1,5 +1,6 @@
 // A mention means a person: whom names reach, how they are shown, and that the result is kept.
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
@@ -64,7 +65,7 @@ test('a page shows present names, and tells the writer what reached nobody', lim
 });
 
 test('a repeat is the same message, although its name means somebody else', limit, async () => {
-  const room = await create('Repeat', 'slee'), id = crypto.randomUUID(), number = await say(room, '@Sam', { id });
+  const room = await create('Repeat', 'slee'), id = randomUUID(), number = await say(room, '@Sam', { id });
   await must(a, `PUT /api/rooms/${room}/members/sfox`, tokens.kari);
   for (const node of cluster.nodes) assert.equal(await say(room, '@Sam', { id }, node), number);
   assert.deepEqual(await reached(room, number), ['slee']);
@@ -87,7 +88,7 @@ test('@here reaches only the active members', limit, async () => {
   const ana = await open('ana', '/lobby', b);
   await ana.look({ active: true });
   await until('her node has reported her', async () => {
-    const text = ` coffee ${crypto.randomUUID()}`;
+    const text = ` coffee ${randomUUID()}`;
     await say(room, `@here${text}`);
     return marked(await writer.shown(text)).length > 0;
   }, 20_000, 300);
