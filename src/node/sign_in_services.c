@@ -14,7 +14,7 @@ struct news {
     const struct config *config;
 };
 
-/* What the line has fetched may be of another provider. */
+/* Drops the cached metadata and keys, because the new settings may name another provider. */
 static void take_news(void *owner)
 {
     const struct news *news = owner;
@@ -25,14 +25,14 @@ static void take_news(void *owner)
 int sign_in_services_follow(struct sign_in_services *services, const struct config *config,
                             struct errmsg *errmsg)
 {
-    for (size_t i = 0; config->accounts.oidc_issuer[0] != '\0' && i < PROVIDER_LINES; i++) {
-        struct provider_line *line = &services->lines[i];
-        if (i == services->lines_count) {
-            if (job_thread_start(&line->thread, errmsg) != 0) return ERR_IO;
-            services->lines_count++;
+    for (size_t i = 0; config->accounts.oidc_issuer[0] != '\0' && i < PROVIDER_WORKERS; i++) {
+        struct provider_worker *worker = &services->workers[i];
+        if (i == services->workers_count) {
+            if (job_thread_start(&worker->thread, errmsg) != 0) return ERR_IO;
+            services->workers_count++;
         }
-        struct news news = {&line->provider, config};
-        job_thread_post(line->thread, take_news, mem_copy(&news, sizeof news));
+        struct news news = {&worker->provider, config};
+        job_thread_post(worker->thread, take_news, mem_copy(&news, sizeof news));
     }
     return 0;
 }
@@ -40,25 +40,25 @@ int sign_in_services_follow(struct sign_in_services *services, const struct conf
 void sign_in_services_cancel(struct sign_in_services *services)
 {
     job_thread_cancel(services->passwords);
-    for (size_t i = 0; i < services->lines_count; i++)
-        job_thread_cancel(services->lines[i].thread);
+    for (size_t i = 0; i < services->workers_count; i++)
+        job_thread_cancel(services->workers[i].thread);
 }
 
 void sign_in_services_stop(struct sign_in_services *services)
 {
     job_thread_stop(services->passwords);
-    for (size_t i = 0; i < services->lines_count; i++) {
-        job_thread_stop(services->lines[i].thread);
-        provider_close(&services->lines[i].provider);
+    for (size_t i = 0; i < services->workers_count; i++) {
+        job_thread_stop(services->workers[i].thread);
+        provider_close(&services->workers[i].provider);
     }
     guesses_close(&services->guesses);
 }
 
-struct provider_line *sign_in_services_line(struct sign_in_services *services)
+struct provider_worker *sign_in_services_worker(struct sign_in_services *services)
 {
-    struct provider_line *best = &services->lines[0];
-    for (size_t i = 1; i < services->lines_count; i++)
-        if (job_thread_load(services->lines[i].thread) < job_thread_load(best->thread))
-            best = &services->lines[i];
+    struct provider_worker *best = &services->workers[0];
+    for (size_t i = 1; i < services->workers_count; i++)
+        if (job_thread_load(services->workers[i].thread) < job_thread_load(best->thread))
+            best = &services->workers[i];
     return best;
 }

@@ -37,7 +37,7 @@ static const char hint_name[] = "livetea-hint";     /* has the login_hint of the
 struct trip {
     struct form_page *page;
     struct sign_in_services *services;
-    struct provider_line *line;
+    struct provider_worker *worker;
     struct params state;  /* the cookie's fields: see make_state */
     char name[NAME_SIZE]; /* the cookie's */
     struct buf cookie, url;
@@ -242,9 +242,9 @@ static void ask(struct trip *trip, void (*run)(void *owner), void (*done)(void *
         fail(trip, 404, "No provider is set up on this node.");
         return;
     }
-    trip->line = sign_in_services_line(trip->services);
-    if (job_thread_reserve(trip->line->thread, false))
-        job_thread_run(trip->line->thread, trip->page->ctx->thread, run, done, trip);
+    trip->worker = sign_in_services_worker(trip->services);
+    if (job_thread_reserve(trip->worker->thread, false))
+        job_thread_run(trip->worker->thread, trip->page->ctx->thread, run, done, trip);
     else
         fail(trip, 429, "Too many people are waiting for the provider. Try again in a moment.");
 }
@@ -253,7 +253,7 @@ static void ask(struct trip *trip, void (*run)(void *owner), void (*done)(void *
 static bool has_worked(struct trip *trip)
 {
     struct errmsg message;
-    job_thread_release(trip->line->thread);
+    job_thread_release(trip->worker->thread);
     context_update(trip->page->ctx);
     if (trip->rv == 0) return true;
     char quoted[2 * ERRMSG_MAX];
@@ -268,7 +268,7 @@ static bool has_worked(struct trip *trip)
 static void run_begin(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv = provider_begin(&trip->line->provider, &trip->flow, &trip->url, &trip->errmsg);
+    trip->rv = provider_begin(&trip->worker->provider, &trip->flow, &trip->url, &trip->errmsg);
 }
 
 static void on_begun(void *owner)
@@ -329,7 +329,7 @@ bool oidc_renew(struct form_page *page)
 static void run_finish(void *owner)
 {
     struct trip *trip = owner;
-    trip->rv = provider_finish(&trip->line->provider, &trip->flow, &trip->person, &trip->errmsg);
+    trip->rv = provider_finish(&trip->worker->provider, &trip->flow, &trip->person, &trip->errmsg);
 }
 
 static void on_finished(void *owner)

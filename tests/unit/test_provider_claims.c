@@ -1,4 +1,4 @@
-/* What accounts.oidc_allow makes of the claims that providers document. */
+/* Checks accounts.oidc_allow against the claims that each provider documents. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
