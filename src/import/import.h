@@ -71,6 +71,7 @@ struct turn {             /* one export */
     struct table folders; /* each value is a room's place + 1 */
     size_t end;           /* its items of the spool have a lower `order` */
     bool is_current;      /* it reaches import.imported_ms, so its lists are not out of date */
+    bool is_newer;        /* it has a later message, so it cannot be an earlier import's */
 };
 
 /* A fact about the backup is a number. 0 = there is no such fact. */
@@ -78,7 +79,7 @@ enum known_fact {
     FACT_CHANNEL,    /* by Slack's id: the number of the last slack_channel_set */
     FACT_DELETED,    /* by a room's key: the number of its last room_deleted */
     FACT_CUT,        /* by a room's key: the time up to which its messages are deleted */
-    FACT_IMPORTED,   /* by a room's key: the time of its newest message from Slack */
+    FACT_IMPORTED,   /* by a room's key: the time of its newest message or edit from Slack */
     FACT_OLD_IMPORT, /* by a room's key: 1 if an import has filled it without a Slack id */
     FACT_PURGE,      /* by a sender's id: the time of its last purge */
     FACT_BOT,        /* by a bot's id: enum origin */
@@ -141,7 +142,7 @@ bool known_take_account(struct person *person, const struct account *account);
 void known_take_room(struct import *import, struct room *room, struct slice key);
 /* Looks for the room by its Slack id. */
 void known_find_room(struct import *import, struct room *room);
-/* Sets each export's is_current and each room's last_ms. Needs a spool that is not sorted yet. */
+/* Finds each export's age and each room's last_ms. Needs a spool that is not sorted yet. */
 void known_date_exports(struct import *import);
 /* Finds the rooms that release 0.3.0 has imported by their messages. Needs a sorted spool. */
 int known_match_rooms(struct import *import);

@@ -58,6 +58,10 @@ void known_note(struct import *import, const struct event *event)
         *table_at(&import->facts[FACT_IMPORTED], event->room) = (uint64_t)event->at_ms;
         if (!event->is_imported) *table_at(&import->facts[FACT_OLD_IMPORT], event->room) = 1;
         break;
+    case EVENT_MESSAGE_EDITED:
+        if (is_imported(import, event))
+            *table_at(&import->facts[FACT_IMPORTED], event->room) = (uint64_t)event->at_ms;
+        break;
     case EVENT_SLACK_CHANNEL_SET:
         *table_at(&import->facts[FACT_CHANNEL], event->body) = event->number;
         *table_at(&import->facts[FACT_OLD_IMPORT], event->room) = 0;
@@ -98,6 +102,7 @@ void known_date_exports(struct import *import)
             int64_t at_ms = item->at_us / 1000;
             if (at_ms > room->last_ms) room->last_ms = at_ms;
             turn->is_current |= at_ms >= import->imported_ms;
+            turn->is_newer |= item->kind == SPOOL_MESSAGE && at_ms > import->imported_ms;
         }
     }
 }

@@ -147,15 +147,16 @@ static bool may_join(const struct import *import, const struct person *person, b
 static void add_members(struct import *import, const struct room *room)
 {
     struct id_list people = {.count = 0};
-    if (room->is_known &&
-        (!import->turns[room->turn].is_current || (room->is_open && room->kind != ROOM_PUBLIC)))
+    const struct turn *turn = &import->turns[room->turn];
+    if (room->is_known && (!turn->is_current || (room->is_open && room->kind != ROOM_PUBLIC)))
         return;
     for (size_t i = 0; i < room->members_count; i++) {
         const struct person *person = room->members[i];
         const struct account *account = account_of_person(import, person);
+        uint64_t origin = known_member(import, room, person);
         if (person->role == ROLE_BOT || account->is_erased ||
-            account_membership(account, &room->id) != NULL ||
-            known_member(import, room, person) == ORIGIN_REMOVED)
+            account_membership(account, &room->id) != NULL || origin == ORIGIN_REMOVED ||
+            (origin == ORIGIN_LEFT && !turn->is_newer))
             continue;
         if (!may_join(import, person, false))
             report_skip(&import->report, SKIP_MEMBERSHIP, 1, room->slack_id, 0);

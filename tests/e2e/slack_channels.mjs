@@ -65,10 +65,15 @@ describe('exports out of order', () => {
   const early = { ...lists, 'groups.json': [room('G1', 'board', ['U1', 'U2'])], [`board/${day}`]: [message(1, 'U1', 'for both')] };
   const withoutOla = { ...lists, 'groups.json': [room('G1', 'board', ['U1'])], [`board/${day}`]: [message(2, 'U1', 'secret')] };
   const publicOnly = { ...lists, [`ops/${later}`]: [message(3, 'U1', 'latest')] };
+  const withOla = { ...withoutOla, 'groups.json': early['groups.json'] }, laterWithOla = { ...withOla, ...publicOnly };
+  const edited = { ...withoutOla, [`board/${day}`]: [message(1, 'U1', 'secret', { edited: { ts: ts(2) } })] };
 
-  for (const [title, imports] of Object.entries({
-    'an old one beside a new one brings no member back': [[early], [withoutOla], [early, publicOnly]],
-    'a late one removes a member with the messages that it adds': [[early], [publicOnly], [withoutOla]],
+  for (const [title, [olaReads, ...imports]] of Object.entries({
+    'an old one beside a new one brings no member back': [false, [early], [withoutOla], [early, publicOnly]],
+    'nor does an old one with the same last message': [false, [withOla], [withoutOla], [withOla]],
+    'one with a later message does': [true, [withOla], [withoutOla], [laterWithOla]],
+    'a late one removes a member with the messages that it adds': [false, [early], [publicOnly], [withoutOla]],
+    'an old one that ends with an edit removes nobody': [true, [edited], [{ ...laterWithOla, [`board/${day}`]: [] }], [edited]],
   })) {
     test(title, limit, async t => {
       const site = await Site.open(t);
@@ -76,7 +81,7 @@ describe('exports out of order', () => {
         site.import([...exports.map(files => site.zip(files)), ...i > 0 ? await site.backUp() : []]);
         await site.start();
       }
-      assert.deepEqual([await site.reads('secret', await site.claim('kari')), await site.reads('secret', await site.claim('ola'))], [true, false]);
+      assert.deepEqual([await site.reads('secret', await site.claim('kari')), await site.reads('secret', await site.claim('ola'))], [true, olaReads]);
     });
   }
 });
