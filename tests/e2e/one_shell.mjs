@@ -254,6 +254,17 @@ test('a name with a comma chooses only its person', limit, async t => {
   await lists(kari, ['kari', 'ola', 'za']);
 });
 
+test("a small phone shows a room's title beside a badge, and its members through the menu", limit, async t => {
+  const room = await create('marketing');
+  await call('ola', `POST /api/rooms/${await create('elsewhere')}/messages`, { text: '@kari look' });
+  const kari = await visit(t, 'kari', `/${room}`, { viewport: { width: 360, height: 700 }, hasTouch: true });
+  await kari.page.locator('.back .badge').waitFor();
+  assert.ok(await kari.page.locator('.head h1 .name').evaluate(name => name.scrollWidth <= name.clientWidth));
+  await kari.page.click('.head h1 button');
+  await follow(kari, 'Members');
+  await lists(kari, ['kari']);
+});
+
 test('a phone has room for a long name in the picker and on the card, and for a status', limit, async t => {
   for (const [login, name] of [['max', 'Max'], ['mia', 'Mia']])
     await addPerson(cluster, login, { name: `${name} Wolfeschlegelsteinhausen-Berger` });

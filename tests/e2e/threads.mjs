@@ -224,7 +224,7 @@ describe('in an open cluster', () => {
     await ola.page.getByText('Nothing is pinned yet').waitFor();
     for (const place of [1, 2]) await act(kari, `#messages > li:nth-child(${place})`, 'More actions', 'Pin');
     await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
-    await equals('the head', () => kari.page.locator('.head .pins').textContent(), '2 pinned messages');
+    await equals('the head', () => kari.page.locator('.head .pins').textContent(), 'Pinned messages 2');
     await ola.open(`${two.url}/rules/pins`);
     await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
     await ola.accessible();
