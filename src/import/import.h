@@ -71,7 +71,6 @@ struct turn {             /* one export */
     struct table folders; /* each value is a room's place + 1 */
     size_t end;           /* its items of the spool have a lower `order` */
     bool is_current;      /* it reaches import.imported_ms, so its lists are not out of date */
-    bool is_newer;        /* it has a later message, so it cannot be an earlier import's */
 };
 
 /* A fact about the backup is a number. 0 = there is no such fact. */

@@ -102,7 +102,6 @@ void known_date_exports(struct import *import)
             int64_t at_ms = item->at_us / 1000;
             if (at_ms > room->last_ms) room->last_ms = at_ms;
             turn->is_current |= at_ms >= import->imported_ms;
-            turn->is_newer |= item->kind == SPOOL_MESSAGE && at_ms > import->imported_ms;
         }
     }
 }

@@ -144,21 +144,33 @@ static bool may_join(const struct import *import, const struct person *person, b
                              DATA_FORMAT_NEWEST, is_direct);
 }
 
+/* An export has no date, so a return cannot be told from a list that is out of date. */
+static void warn_of_return(struct import *import, const struct room *room,
+                           const struct person *person)
+{
+    people_warn(import, person);
+    buf_add(&import->warnings, slice_of("stays out of #"));
+    text_add_plain(&import->warnings, slice_from(room->name));
+    buf_add(&import->warnings,
+            slice_of(", as in an earlier import. A member can add them in the chat.\n"));
+}
+
 static void add_members(struct import *import, const struct room *room)
 {
     struct id_list people = {.count = 0};
-    const struct turn *turn = &import->turns[room->turn];
-    if (room->is_known && (!turn->is_current || (room->is_open && room->kind != ROOM_PUBLIC)))
+    if (room->is_known &&
+        (!import->turns[room->turn].is_current || (room->is_open && room->kind != ROOM_PUBLIC)))
         return;
     for (size_t i = 0; i < room->members_count; i++) {
         const struct person *person = room->members[i];
         const struct account *account = account_of_person(import, person);
         uint64_t origin = known_member(import, room, person);
         if (person->role == ROLE_BOT || account->is_erased ||
-            account_membership(account, &room->id) != NULL || origin == ORIGIN_REMOVED ||
-            (origin == ORIGIN_LEFT && !turn->is_newer))
+            account_membership(account, &room->id) != NULL || origin == ORIGIN_REMOVED)
             continue;
-        if (!may_join(import, person, false))
+        if (origin == ORIGIN_LEFT)
+            warn_of_return(import, room, person);
+        else if (!may_join(import, person, false))
             report_skip(&import->report, SKIP_MEMBERSHIP, 1, room->slack_id, 0);
         else if (id_list_put(&people, &person->id) && people.count == ID_LIST_MAX) {
             (void)send_people(import, room, EVENT_MEMBERS_ADDED, &people);

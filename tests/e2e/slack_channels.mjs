@@ -71,7 +71,6 @@ describe('exports out of order', () => {
   for (const [title, [olaReads, ...imports]] of Object.entries({
     'an old one beside a new one brings no member back': [false, [early], [withoutOla], [early, publicOnly]],
     'nor does an old one with the same last message': [false, [withOla], [withoutOla], [withOla]],
-    'one with a later message does': [true, [withOla], [withoutOla], [laterWithOla]],
     'a late one removes a member with the messages that it adds': [false, [early], [publicOnly], [withoutOla]],
     'an old one that ends with an edit removes nobody': [true, [edited], [{ ...laterWithOla, [`board/${day}`]: [] }], [edited]],
   })) {
@@ -84,6 +83,17 @@ describe('exports out of order', () => {
       assert.deepEqual([await site.reads('secret', await site.claim('kari')), await site.reads('secret', await site.claim('ola'))], [true, olaReads]);
     });
   }
+
+  test('one whose last message was deleted only warns of a removed member', limit, async t => {
+    const site = await Site.open(t);
+    const gone = { [`ops/${later}`]: [message(3, 'U1', 'gone'), message(4, 'U1', '', { subtype: 'message_deleted', deleted_ts: ts(3) })] };
+    for (const [i, files] of [withOla, withoutOla, withOla].entries()) {
+      const { stderr } = site.import([site.zip({ ...files, ...gone }), ...i > 0 ? await site.backUp() : []]);
+      assert.equal(/ola.* stays out of #board/.test(stderr), i === 2, stderr);
+      await site.start();
+    }
+    assert.equal(await site.reads('secret', await site.claim('ola')), false);
+  });
 });
 
 test('deletions reach the public room of a channel that is private now, and edits do not', limit, async t => {
