@@ -401,7 +401,8 @@ static uint64_t candidates(const struct filter_query *query, size_t place)
         all |= blocks;
     }
     for (size_t i = 0; i < GROUP; i++) /* a later block counts only if it edits a wanted message */
-        if (group->edits_from[i] > block_of(query->end)) all &= ~(group->built & bit_of(i));
+        if ((group->built & bit_of(i)) != 0 && group->edits_from[i] > block_of(query->end))
+            all &= ~bit_of(i);
     return all;
 }
 
