@@ -73,6 +73,23 @@ static struct repliers find_repliers(const struct changes *changes)
     return found;
 }
 
+bool thread_marks_are_renamed(const struct event *event, const struct accounts *before,
+                              const struct accounts *now)
+{
+    struct changes changes;
+    if (!changes_read(&changes, event->changes)) return false;
+    struct repliers repliers = find_repliers(&changes);
+    for (size_t i = 0; i < repliers.count; i++) {
+        const struct sender_id *id = &repliers.latest[i].sender_id;
+        const struct account *was = accounts_find(before, id), *is = accounts_find(now, id);
+        if (was == NULL || is == NULL) continue;
+        if (!slice_equal(account_name(was), account_name(is)) ||
+            picture_number(before, id) != picture_number(now, id))
+            return true;
+    }
+    return false;
+}
+
 /* In an open cluster only a reply itself has its sender's name. */
 static void add_replier(struct buf *pictures, struct buf *names, const struct thread_reply *reply,
                         const struct bodies *bodies)

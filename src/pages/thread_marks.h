@@ -13,3 +13,7 @@ void thread_marks_add_above(struct buf *out, const struct event *event,
                             const struct changes *changes, const struct bodies *bodies);
 void thread_marks_add_below(struct buf *out, const struct event *event,
                             const struct changes *changes, const struct bodies *bodies);
+
+/* Has one of the authors whom the message's link names another name or picture now? */
+bool thread_marks_are_renamed(const struct event *event, const struct accounts *before,
+                              const struct accounts *now);

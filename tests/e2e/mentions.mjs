@@ -64,6 +64,17 @@ test('a page shows present names, and tells the writer what reached nobody', lim
   await until('the mention is gone', async () => !/, sign\b| signs/.test(await listed('jm')));
 });
 
+test("the link to a thread shows its authors' present names", limit, async () => {
+  const lea = await addPerson(cluster, 'lea', { name: 'Lea Old' }), room = await create('Replied', 'lea');
+  await say(room, 'first'); // the room's notes name her too, and are part of this message
+  await must(a, `POST /api/rooms/${room}/messages`, lea, { text: 'yes', thread: await say(room, 'lunch?') });
+  const page = await open('kari', `/${room}`);
+  const shows = name => until(name, async () => (await page.shown('lunch?')).html.includes(name));
+  await shows('Lea Old');
+  await must(a, 'PATCH /api/me', lea, { name: 'Lea New' });
+  await shows('Lea New');
+});
+
 test('a repeat is the same message, although its name means somebody else', limit, async () => {
   const room = await create('Repeat', 'slee'), id = randomUUID(), number = await say(room, '@Sam', { id });
   await must(a, `PUT /api/rooms/${room}/members/sfox`, tokens.kari);

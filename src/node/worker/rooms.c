@@ -13,6 +13,7 @@
 #include "pages/pages.h"
 #include "pages/picture.h"
 #include "pages/say.h"
+#include "pages/thread_marks.h"
 
 struct zone_topic { /* one for all time zones that show the same times */
     struct topic topic;
@@ -801,6 +802,7 @@ void rooms_rename(struct rooms *rooms, const struct accounts *before)
             const struct message *message = recent_at(&room->recent, i);
             if (!is_renamed(rooms, before, &message->event) &&
                 !quotes_renamed(rooms, room, before, &message->event) &&
+                !thread_marks_are_renamed(&message->event, before, rooms->thread->accounts) &&
                 !(is_in_notes && notes_are_renamed(&notes, before, &message->event)))
                 continue;
             bodies_forget(&room->bodies, &message->event);
