@@ -152,7 +152,7 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
         "lost:\n"
         "removed members are in their private rooms again, deactivated accounts are active, and\n"
         "revoked tokens and old passwords work. Repeat those changes before you let people in.\n"
-        "Each old node has logged them: journalctl -u livetea --grep 'access changed'\n");
+        "Since 0.4.0, each node logs them: journalctl -u livetea --grep 'access changed'\n");
 }
 
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)
