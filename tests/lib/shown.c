@@ -139,8 +139,10 @@ static bool is_host_of(struct slice host, struct slice address)
     bool is_mail = lower(address.at[0]) == 'm';
     cut_at(&address, is_mail ? ":" : "://");
     LOCAL_BUF(wanted, 4 * address.len);
-    for (size_t i = 0; i < address.len && (is_mail || !strchr("/?#", address.at[i])); i++) {
+    for (size_t i = 0; i < address.len; i++) {
         unsigned char c = (unsigned char)address.at[i];
+        bool is_in_escape = i > 0 && address.at[i - 1] == '&'; /* &#39; */
+        if (!is_mail && !is_in_escape && strchr("/?#", c) != NULL) break;
         buf_printf(&wanted, c < 0x80 ? "%c" : "%%%02X", c);
     }
     return host.len > 0 && slice_equal(host, buf_slice(&wanted));
