@@ -92,5 +92,5 @@ export function assertError(answer, status, word) {
   const value = JSON.parse(answer.text);
   if (word) assert.equal(value.error, word);
   assert.match(value.error, /^[a-z0-9_]+$/);
-  assert.match(value.message, /^['A-Z].*[.?!]$/s, value.message);
+  assert.match(value.message, /^['@A-Z].*[.?!]$/s, value.message);
 }
