@@ -54,7 +54,15 @@ static void check_frame(struct slice text)
     /* The browser chose what is before the payload. */
     const char *payload = memmem(text.at, text.len, ",\"phx_reply\",", 13);
     if (payload == NULL) payload = memmem(text.at, text.len, ",\"diff\",", 8);
-    if (payload != NULL) check_text(slice_skip(text, (size_t)(payload - text.at)), "\\\"zq");
+    if (payload == NULL) return;
+    text = slice_skip(text, (size_t)(payload - text.at));
+    /* The title is plain text: the client assigns it to document.title. */
+    struct slice key = slice_of("\"t\":\"");
+    size_t title = slice_search(text, key), end = title + key.len;
+    while (end < text.len && text.at[end] != '"')
+        end += text.at[end] == '\\' ? 2 : 1;
+    check_text(slice_first(text, title), "\\\"zq");
+    check_text(slice_skip(text, end), "\\\"zq");
 }
 
 static void on_sent(struct fake_host *fake, void *connection, struct slice frame)
@@ -220,14 +228,19 @@ static void dead_page(struct slice path)
     buf_init(&frame, FAKE_FRAME_MAX);
     if (pages_find(path, &address, &title) == LIVE_FOUND) {
         const struct zone utc = {.rules = NULL};
-        live_dead_render(&(struct live_get){.host = &site.fake.host.live,
-                                            .route = &address,
-                                            .session = &kari,
-                                            .topic = chat_pages_topic(&site, address.view),
-                                            .zone = utc,
-                                            .style_nonce = "NONCE",
-                                            .html = &html,
-                                            .title = &title});
+        struct live_get get = {.host = &site.fake.host.live,
+                               .route = &address,
+                               .session = &kari,
+                               .topic = chat_pages_topic(&site, address.view),
+                               .zone = utc,
+                               .style_nonce = "NONCE",
+                               .html = &html,
+                               .title = &title};
+        live_dead_render(&get);
+        while (html.len == 0) { /* the page waits for a result */
+            FUZZ_HOLDS(site.fake.requests != NULL);
+            respond(slice_of("3"));
+        }
         pages_frame(&frame,
                     &(struct frame){.title = buf_slice(&title),
                                     .ui_title = slice_of("Live Tea"),

@@ -9,6 +9,12 @@ static void on_open(void *owner, struct live *live)
     live_opened(live, chat_pages_topic(site, live->view));
 }
 
+static struct slice room_at(void *owner, size_t place)
+{
+    (void)owner;
+    return slice_from(place == 0 ? "lobby" : "");
+}
+
 void chat_pages_init(struct chat_pages *site)
 {
     struct shared_options options = {
@@ -16,29 +22,34 @@ void chat_pages_init(struct chat_pages *site)
     *site = (struct chat_pages){.number = 0};
     fake_host_init(&site->fake);
     site->fake.host.live.open = on_open;
+    site->fake.host.room_at = room_at;
     topic_init(&site->chat, &room_view, room_shared_new(&options));
-    topic_init(&site->home, home_page.view, home_page.shared_new(&options));
-    topic_init(&site->cluster, cluster_page.view, cluster_page.shared_new(&options));
+    for (size_t i = 0; i < PAGES; i++) {
+        options.path = pages[i]->path;
+        topic_init(&site->others[i], pages[i]->view, pages[i]->shared_new(&options));
+    }
 }
 
 void chat_pages_close(struct chat_pages *site)
 {
-    void *chat = site->chat.shared, *home = site->home.shared, *cluster = site->cluster.shared;
+    void *chat = site->chat.shared;
     if (site->socket.channel.host != NULL) page_socket_close(&site->socket);
     topic_close(&site->chat);
-    topic_close(&site->home);
-    topic_close(&site->cluster);
     room_shared_free(chat);
-    home_page.shared_free(home);
-    cluster_page.shared_free(cluster);
+    for (size_t i = 0; i < PAGES; i++) {
+        void *shared = site->others[i].shared;
+        topic_close(&site->others[i]);
+        pages[i]->shared_free(shared);
+    }
     shared_unref(site->overview);
     fake_host_close(&site->fake);
 }
 
 struct topic *chat_pages_topic(struct chat_pages *site, const struct view *view)
 {
-    if (view == home_page.view) return &site->home;
-    return view == cluster_page.view ? &site->cluster : &site->chat;
+    for (size_t i = 0; i < PAGES; i++)
+        if (view == pages[i]->view) return &site->others[i];
+    return &site->chat;
 }
 
 void chat_pages_connect(struct chat_pages *site, const struct session *who)
@@ -57,16 +68,16 @@ void chat_pages_show(struct chat_pages *site, struct shared *bytes)
 {
     struct lists *lists = lists_new(bytes);
     room_shared_lists(site->chat.shared, lists);
-    home_page.shared_lists(site->home.shared, lists);
-    cluster_page.shared_lists(site->cluster.shared, lists);
+    for (size_t i = 0; i < PAGES; i++)
+        pages[i]->shared_lists(site->others[i].shared, lists);
     lists_unref(lists);
     shared_unref(site->overview);
     site->overview = bytes;
     room_shared_fresh(site->chat.shared);
     broadcast(site, &site->chat);
     room_shared_settle(site->chat.shared);
-    broadcast(site, &site->home);
-    broadcast(site, &site->cluster);
+    for (size_t i = 0; i < PAGES; i++)
+        broadcast(site, &site->others[i]);
     if (site->socket.channel.live != NULL) live_inform(site->socket.channel.live, PAGE_LISTS, NULL);
 }
 

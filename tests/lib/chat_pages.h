@@ -7,7 +7,7 @@
 
 struct chat_pages {
     struct fake_host fake; /* first, because its functions get a pointer to it */
-    struct topic chat, home, cluster;
+    struct topic chat, others[PAGES];
     struct shared *overview;
     struct page_socket socket;
     uint64_t number; /* of the last event */

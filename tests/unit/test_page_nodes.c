@@ -198,8 +198,8 @@ static void pages_have_no_links_that_need_an_administrator(void **state)
     (void)state;
     struct shared_options options = {.is_status_apart = true, .ui_title = slice_of("Live Tea")};
     struct shared *bytes;
-    cluster_page.shared_free(site.cluster.shared);
-    site.cluster.shared = cluster_page.shared_new(&options);
+    cluster_page.shared_free(site.others[PAGE_cluster].shared);
+    site.others[PAGE_cluster].shared = cluster_page.shared_new(&options);
     new_overview(&bytes);
     show_overview(bytes);
     join_as(&kari, "/cluster", "");
