@@ -50,7 +50,9 @@ static void check_frame(struct slice text)
     /* The parser's limits are for frames from browsers, so a page may be too large for it. */
     FUZZ_HOLDS(text_valid(text) && (rv == 0 || rv == ERR_TOO_LARGE));
     FUZZ_HOLDS(rv != 0 || (json_type(frame) == JSON_T_ARRAY && json_count(frame) == 5));
+    bool is_data = rv == 0 && slice_is(json_slice(json_at(frame, 2)), "say");
     json_free(frame);
+    if (is_data) return; /* that channel sends no HTML: scripts show its texts as text */
     /* The browser chose what is before the payload. */
     const char *payload = memmem(text.at, text.len, ",\"phx_reply\",", 13);
     if (payload == NULL) payload = memmem(text.at, text.len, ",\"diff\",", 8);
