@@ -141,7 +141,7 @@ bool known_take_account(struct person *person, const struct account *account);
 void known_take_room(struct import *import, struct room *room, struct slice key);
 /* Looks for the room by its Slack id. */
 void known_find_room(struct import *import, struct room *room);
-/* Finds each export's age and each room's last_ms. Needs a spool that is not sorted yet. */
+/* Sets each export's is_current and each room's last_ms. Needs a spool that is not sorted yet. */
 void known_date_exports(struct import *import);
 /* Finds the rooms that release 0.3.0 has imported by their messages. Needs a sorted spool. */
 int known_match_rooms(struct import *import);

@@ -144,7 +144,7 @@ static bool may_join(const struct import *import, const struct person *person, b
                              DATA_FORMAT_NEWEST, is_direct);
 }
 
-/* An export has no date, so a return cannot be told from a list that is out of date. */
+/* An export has no date, so this person may have rejoined, or the list may be out of date. */
 static void warn_of_return(struct import *import, const struct room *room,
                            const struct person *person)
 {
@@ -152,7 +152,7 @@ static void warn_of_return(struct import *import, const struct room *room,
     buf_add(&import->warnings, slice_of("stays out of #"));
     text_add_plain(&import->warnings, slice_from(room->name));
     buf_add(&import->warnings,
-            slice_of(", as in an earlier import. A member can add them in the chat.\n"));
+            slice_of(": an earlier import removed them. A member can add them again.\n"));
 }
 
 static void add_members(struct import *import, const struct room *room)
