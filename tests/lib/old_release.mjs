@@ -59,7 +59,7 @@ export function hooksOption(cluster, url) {
   return ['--node-hooks-file', file];
 }
 
-const commits = { '0.2.0': 'e9b484f', '0.3.0': '87dbc591' };
+const commits = { '0.2.0': 'e9b484f', '0.3.0': '87dbc591', '0.4.0': 'b84c718b' };
 
 /* Returns the program of a release, built from this clone. Throws if it does not build. Returns
  * null if the clone lacks the commit, except in CI. */
