@@ -296,6 +296,7 @@ int node_start(struct node **out, const struct node_options *options, struct err
     assert(options->heartbeat_ms > 0 && options->heartbeat_ms < options->election_timeout_ms);
     struct node *node = mem_new(sizeof *node);
     node->options = *options;
+    node->clocks.date = options->date;
     node->started_ms = node->ticked_ms = clock_ms();
     node_durable(node, options->meta.number);
     node->before_ids = before_ids();

@@ -71,8 +71,9 @@ struct node_options {
     struct data_dir *dir;      /* open; the node updates its state */
     struct event_store *store; /* the node reads events for others, and sets the cluster's id */
     struct read_markers
-        *markers;           /* the caller's; the node exchanges read markers with the others */
-    struct event_meta meta; /* of the event store when `chat` was loaded */
+        *markers;             /* the caller's; the node exchanges read markers with the others */
+    struct event_meta meta;   /* of the event store when `chat` was loaded */
+    struct trusted_date date; /* at the start */
     const char *name, *cluster_name;
     const char *listen;             /* host:port on which this node listens for others */
     const char *advertise;          /* host:port at which they reach it */

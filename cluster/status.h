@@ -4,6 +4,7 @@
 
 #include "base/histogram.h"
 #include "base/limits.h"
+#include "store/trusted_date.h"
 
 enum { REASON_MAX = 640 }; /* bytes of a sentence that explains a problem, with its 0 */
 
@@ -139,6 +140,7 @@ struct cluster_status {
     /* A member that keeps the cluster from using a newer format; empty: none. */
     char format_waits_for[NODE_NAME_MAX + 1];
     int64_t last_backup_at_ms; /* wall clock of the last good backup; 0: none is known */
+    struct trusted_date date;  /* of this node */
     size_t members_count, voters, voters_up;
     struct member_status members[MEMBERS_MAX];
     struct histogram fsync; /* us per write of raft's log */

@@ -2582,3 +2582,11 @@ components:
           description: The last good backup of the cluster
           required: [at, age_seconds]
           properties: {at: *time, age_seconds: *count}
+        date_jump:
+          type: object
+          nullable: true
+          description: |
+            This node's date has jumped ahead by more than a day, or the node was stopped for that
+            long. Until `trusted_at`, it deletes nothing that the jump made due.
+          required: [ahead_seconds, trusted_at]
+          properties: {ahead_seconds: *count, trusted_at: *time}

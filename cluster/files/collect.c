@@ -38,13 +38,20 @@ static bool lists(const struct event *event, const struct file_ref *stored)
     return false;
 }
 
+/* The upload may be from before a jump of the date, or from after it. One from a date that the
+ * clock has left again must not stay for years. */
+static bool is_upload_fresh(const struct files *files, int64_t written_ms)
+{
+    return llabs(clock_wall_ms() - written_ms) < UPLOAD_IDLE_MS ||
+           llabs(trusted_date_now(files->view.date) - written_ms) < UPLOAD_IDLE_MS;
+}
+
 static bool is_needed(const struct pass *pass, const struct stored_file *file)
 {
     struct event_reader *reader = pass->files->reader;
     struct event event;
     uint64_t number;
-    /* The clock may have been years ahead when the upload was written. */
-    if (!file->ref.is_sent) return llabs(clock_wall_ms() - file->written_ms) < UPLOAD_IDLE_MS;
+    if (!file->ref.is_sent) return is_upload_fresh(pass->files, file->written_ms);
     int64_t began_ms = file_id_time(&file->ref.id);
     int rv = event_reader_command(reader, &file->ref.command, &number);
     if (rv == ERR_NOT_FOUND)

@@ -3,11 +3,13 @@
 #include <stdbool.h>
 
 #include "cluster/members/peers.h"
+#include "store/trusted_date.h"
 
 struct files_view { /* compared with memcmp, so its padding is zeros */
     uint64_t id;
     char self[SELF_SIZE]; /* name=host:port */
     uint8_t cluster[16];
+    struct trusted_date date;
     uint64_t last_erasure; /* as in struct chat */
     size_t members_count;  /* including this node; 0 until the cluster has data format 3 */
     struct files_member {

@@ -83,7 +83,8 @@ void node_markers_tick(struct node *node, uint64_t now_ms)
     struct read_markers *markers = node->options.markers;
     int64_t at_ms = node->options.chat->at_ms;
     if (at_ms == 0) at_ms = clock_wall_ms(); /* nobody has written yet */
-    markers_set_day(markers, (uint32_t)(at_ms / DAY_MS));
+    markers_set_day(markers, (uint32_t)(at_ms / DAY_MS),
+                    (uint32_t)(trusted_date_now(node->clocks.date) / DAY_MS));
     tell_news(node, now_ms);
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         struct neighbour *neighbour = &node->heartbeats.neighbours[i];

@@ -118,5 +118,10 @@ static void check_newest_message(struct node *node, int64_t time_ms, uint64_t no
 
 void node_check_clock(struct node *node, uint64_t now_ms)
 {
+    struct clocks *clocks = &node->clocks;
+    (void)trusted_date_update(&clocks->date, clock_wall_ms(), clock_ms());
+    if (clocks->date.ahead_ms != 0 && is_due(&clocks->jump_log_ms, now_ms, DAY_IN_MS))
+        log_warn("the date has jumped ahead", "ahead_seconds=%" PRId64 " note=\"%s\"",
+                 clocks->date.ahead_ms / 1000, "deleting waits for a day; check the clock");
     check_newest_message(node, node_message_time(node, now_ms), now_ms);
 }

@@ -9,12 +9,15 @@
  * A node that hears nobody compares its clock with the time that has passed since it last looked.
  * It believes a jump of a day or more only after it has lasted for a minute.
  *
- * Only the leader's choice goes into the log, so all nodes still compute the same.
+ * Only the leader's choice goes into the log, so all nodes still compute the same. Deleting needs
+ * more certainty than this: see store/trusted_date.h.
  */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "store/trusted_date.h"
 
 enum {
     WALL_CLOCK_DIFFERS_MS = 5000,          /* clocks that differ by less are as good as equal */
@@ -43,8 +46,10 @@ int64_t wall_clock_choose(struct wall_clock *wall, const struct wall_clock_view 
 
 struct node;
 
-struct clocks { /* only node_clocks.c changes it */
+struct clocks { /* after the start, only node_clocks.c changes it */
     struct wall_clock wall;
+    struct trusted_date date;
+    uint64_t jump_log_ms;        /* when it was last logged that deleting waits */
     uint64_t disbelieved_log_ms; /* when it was last logged that ours is not believed */
     uint64_t future_log_ms;      /* when a message from the future was last logged */
 };

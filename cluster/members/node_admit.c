@@ -126,10 +126,11 @@ static const char *ticket_problem(const struct node *node, const struct join_tic
 static bool record(struct node *node, const struct join_ticket *ticket, const struct peer *peer)
 {
     struct used *place = NULL;
+    int64_t trusted_s = trusted_date_now(node->clocks.date) / 1000;
     for (size_t i = 0; i < USED_MAX; i++) {
         struct used *used = &node->admissions->used[i];
         if (strcmp(used->peer.name, peer->name) == 0) used->stage = STAGE_OVER;
-        if (used->stage == STAGE_OVER && used->expires_s <= now_s()) *used = (struct used){0};
+        if (used->stage == STAGE_OVER && used->expires_s <= trusted_s) *used = (struct used){0};
         if (used->expires_s == 0) place = used;
     }
     if (place == NULL || node->admissions->is_unreadable) return false;

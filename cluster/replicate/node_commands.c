@@ -166,6 +166,7 @@ void node_commands_start(struct node *node)
     unsigned timeout_ms = node->options.election_timeout_ms;
     node->propose = propose_new(chat, (size_t)2 * COMMANDS_WAITING_MAX,
                                 &(struct propose_handler){.owner = node,
+                                                          .date = &node->clocks.date,
                                                           .draw_salt = draw_salt,
                                                           .submit = node_submit,
                                                           .on_rejected = reject,

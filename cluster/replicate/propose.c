@@ -120,6 +120,16 @@ static void leave_queue(struct propose *propose, struct proposal *proposal)
     propose->passed++;
 }
 
+/* The aggregate judges an expiry by its command's time. No person has sent that command, so it must
+ * not bring a wrong date into the history either. */
+static int64_t time_for(const struct propose_handler *handler, const struct command *command,
+                        int64_t wall_ms)
+{
+    if (command->kind != EVENT_MESSAGES_EXPIRED) return wall_ms;
+    int64_t trusted_ms = trusted_date_now(*handler->date);
+    return trusted_ms < wall_ms ? trusted_ms : wall_ms;
+}
+
 /* Moves commands from the queue into a batch, and rejects those that are not allowed. Returns the
  * batch's number of commands. */
 static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wall_ms)
@@ -131,7 +141,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
     DL_FOREACH_SAFE(propose->queue, proposal, next) {
         uint32_t wait_ms = 0;
         if (count == BATCH_COMMANDS_MAX) break;
-        proposal->command.at_ms = wall_ms;
+        proposal->command.at_ms = time_for(handler, &proposal->command, wall_ms);
         proposal->command.format = propose->chat->format;
         enum chat_rejection rejection =
             proposal->has_token ? chat_judge(propose->chat, &proposal->command)

@@ -19,6 +19,7 @@
  */
 #pragma once
 #include "chat/chat.h"
+#include "store/trusted_date.h"
 
 struct propose;
 
@@ -42,6 +43,7 @@ enum submitted {
 
 struct propose_handler {
     void *owner;
+    const struct trusted_date *date; /* the owner keeps it current */
     /* Draws the salt of a command's event. Either all commands of an entry get one, or, in data
      * format 1, none. */
     struct salt (*draw_salt)(void *owner);

@@ -426,6 +426,18 @@ static void add_last_backup(struct buf *out, const struct report *report)
     buf_add_char(out, '}');
 }
 
+static void add_date_jump(struct buf *out, const struct trusted_date *date)
+{
+    if (date->ahead_ms == 0) {
+        json_add_null(out, "date_jump");
+        return;
+    }
+    json_open(out, "date_jump");
+    json_add_i64(out, "ahead_seconds", date->ahead_ms / 1000);
+    add_second(out, "trusted_at", date->until_ms);
+    buf_add_char(out, '}');
+}
+
 void status_write(struct buf *out, const struct report *report, const struct status_view *view)
 {
     buf_add_char(out, '{');
@@ -440,6 +452,7 @@ void status_write(struct buf *out, const struct report *report, const struct sta
     add_rejected_webhooks(out, &report->web, view);
     add_pushes(out, &report->push, view);
     add_last_backup(out, report);
+    add_date_jump(out, &report->cluster.date);
     buf_add_char(out, '}');
 }
 

@@ -102,6 +102,17 @@ static void add_last_backup(struct buf *out, const struct json *backup)
     buf_add(out, slice_of(" ago.\n"));
 }
 
+static void add_date_jump(struct buf *out, const struct json *jump)
+{
+    uint64_t seconds = cli_number(jump, "ahead_seconds");
+    if (seconds == 0) return;
+    buf_add(out, slice_of("\nThis node was stopped for "));
+    table_add_age(out, seconds);
+    buf_add(out, slice_of(", or its clock has jumped ahead. Check its date.\nUntil "));
+    text_add_plain(out, json_text(jump, "trusted_at"));
+    buf_add(out, slice_of(" it deletes nothing that became due, and skips backup.command.\n"));
+}
+
 static uint64_t largest(const struct json *members, const char *key)
 {
     uint64_t most = 0;
@@ -163,6 +174,7 @@ static void print_status(struct buf *out, const struct json *status)
                          "all rights. If that\nsecret has leaked, delete the line and restart.\n"));
     add_files(out, members);
     add_pushes(out, members, json_get(status, "push_services"));
+    add_date_jump(out, json_get(status, "date_jump"));
     add_last_backup(out, json_get(status, "last_backup"));
 }
 

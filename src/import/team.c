@@ -1,6 +1,7 @@
 /* The accounts, rooms and members of an import: before the first message, and after the last.
  *
  * The backup's accounts and members stay, unless Slack has taken their access away since. */
+#include "base/clock.h"
 #include "base/text.h"
 #include "chat/room_rules.h"
 #include "import/import.h"
@@ -329,8 +330,9 @@ static void open_room(struct import *import, struct room *room, size_t *created)
     const struct room_state *state = &catalog_find_id(import->chat->catalog, &room->id)->state;
     uint32_t kept_s = retention_in(state->retention_s, import->chat->deletions.retention_s);
     room->gone_ms = (int64_t)known_fact(import, FACT_CUT, slice_from(room->key));
-    if (retention_is_over(kept_s, room->gone_ms, import->now_ms))
-        room->gone_ms = import->now_ms - (int64_t)kept_s * 1000;
+    int64_t wall_ms = clock_wall_ms(); /* import->now_ms may be a future time of the history */
+    if (retention_is_over(kept_s, room->gone_ms, wall_ms))
+        room->gone_ms = wall_ms - (int64_t)kept_s * 1000;
     if (state->slack_id.len > 0 && !slice_is(state->slack_id, room->slack_id))
         room_leave_out(import, room, SKIP_CONVERSATION_MERGED);
     else if (room->is_known)

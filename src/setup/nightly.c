@@ -12,18 +12,22 @@
 #include "base/mem.h"
 #include "cluster/health/checks.h"
 #include "setup/setup.h"
+#include "store/trusted_date.h"
 
 #define fail(cli, ...) cli_report(cli, "nightly-backup", CLI_REJECTED, __VA_ARGS__)
 
+/* After a jump of the date, the weekday's file may be last night's backup. So this one is used. */
+#define EXTRA_NAME "Extra"
+
 /* With a NULL `secret_file`, `backup` takes it from the settings, which must have no error. */
-static int make_backup(const struct cli *cli, char *dir, char *secret_file)
+static int make_backup(const struct cli *cli, char *dir, char *secret_file, bool has_jumped)
 {
     char day[8], file[PATH_MAX], files[PATH_MAX];
     static char words[][16] = {"--quiet",    "--force", "--prune",
                                "--keep-for", "--files", "--secret-file"};
     time_t now = clock_wall_ms() / 1000;
     (void)strftime(day, sizeof day, "%a", localtime_r(&now, &(struct tm){0}));
-    snprintf(file, sizeof file, "%s/%s.bak", dir, day);
+    snprintf(file, sizeof file, "%s/%s.bak", dir, has_jumped ? EXTRA_NAME : day);
     snprintf(files, sizeof files, "%s/files", dir);
     (void)mkdir("/var/backups", 0755); /* not every system has it */
     /* Any other missing parent may be a disk that is not mounted. */
@@ -32,7 +36,9 @@ static int make_backup(const struct cli *cli, char *dir, char *secret_file)
     char *const argv[] = {file, words[0], words[1], words[2], words[3],
                           dir,  words[4], files,    words[5], secret_file};
     int argc = (int)(sizeof argv / sizeof *argv) - (secret_file == NULL ? 2 : 0);
-    return cli_call(cli, &backup_command, argc, argv);
+    int code = cli_call(cli, &backup_command, argc, argv);
+    if (code == 0 && !has_jumped) (void)unlink(EXTRA_NAME ".bak");
+    return code;
 }
 
 static int run_command(const struct cli *cli, char *command)
@@ -70,10 +76,15 @@ static int run_nightly(const struct args *args)
         (void)checks_save(data_dir, CHECK_BACKUP_FILE, 0);
 
     char *secret_file = code == 0 ? NULL : config->node.secret_file;
-    bool is_made = make_backup(cli, config->backup.dir, secret_file) == 0;
+    bool has_jumped = trusted_date_load(data_dir, 0).ahead_ms != 0;
+    bool is_made = make_backup(cli, config->backup.dir, secret_file, has_jumped) == 0;
+    bool has_command = is_made && config->backup.command[0] != '\0';
     failed = is_made && code == 0 ? 0 : CHECK_BIT(CHECK_BACKUP);
-    if (is_made && config->backup.command[0] != '\0' &&
-        run_command(cli, config->backup.command) != 0)
+    if (has_command && has_jumped)
+        (void)cli_report(cli, "nightly-backup", CLI_DONE,
+                         "the date has jumped ahead by more than a day. backup.command may delete "
+                         "old copies, so it does not run until the new date has lasted a day");
+    else if (has_command && run_command(cli, config->backup.command) != 0)
         failed |= CHECK_BIT(CHECK_COPY);
     code = failed == 0 ? CLI_DONE : CLI_REJECTED;
     if (!checks_save(data_dir, CHECK_BACKUP_FILE, failed))

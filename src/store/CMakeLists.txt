@@ -17,6 +17,7 @@ livetea_layer(store
         rows.c
         sweep.c
         threads.c
+        trusted_date.c
         verify.c
         webhook_cursors.c
         wipe.c

@@ -271,7 +271,7 @@ static bool merge(struct read_markers *markers, char record[READ_RECORD_SIZE])
     struct slice records = buf_slice(&markers->buckets[bucket]);
     size_t at = find(records, record, KEY_SIZE);
     struct room_key key = key_of(record);
-    if (last_day_of(record) < markers->day) return false;
+    if (last_day_of(record) < markers->kept_day) return false;
     bool is_evictable = marker_is_of_thread(&key) && !marker_has_gone_back(seq_of(record));
     if (is_lasting(record) && !is_permanent(record) && !is_evictable)
         set_values(record, seq_of(record), last_day_of(record) - LASTING_DAYS + PERMANENT_DAYS);
@@ -387,10 +387,12 @@ static bool is_current(const void *day, const char *record)
     return last_day_of(record) >= *(const uint32_t *)day;
 }
 
-void markers_set_day(struct read_markers *markers, uint32_t day)
+void markers_set_day(struct read_markers *markers, uint32_t day, uint32_t trusted_day)
 {
-    if (day == markers->day) return;
     markers->day = day;
+    if (trusted_day < day) day = trusted_day;
+    if (day == markers->kept_day) return;
+    markers->kept_day = day;
     for (size_t i = 0; i < READ_BUCKETS; i++)
         filter(markers, i, is_current, &day);
 }

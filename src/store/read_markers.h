@@ -60,6 +60,7 @@ struct read_markers {
     uint64_t digests[READ_BUCKETS];   /* equal for equal buckets, on every node */
     bool is_changed[READ_BUCKETS];    /* since the web threads got the last copy */
     uint32_t day;                     /* of the newest message, since 1970 */
+    uint32_t kept_day;                /* positions with an earlier last day are dropped */
     struct buf news; /* records raised by markers_raise; the sender to other nodes empties it */
     struct buf evicted[READ_BUCKETS]; /* accounts' records; markers_offer_evicted empties them */
     struct buf unsaved;               /* records raised in any way; markers_file.h empties it */
@@ -68,8 +69,9 @@ struct read_markers {
 struct read_markers *markers_new(void);
 void markers_free(struct read_markers *markers);
 
-/* Drops what was kept until an earlier day. Call it when the newest message has changed. */
-void markers_set_day(struct read_markers *markers, uint32_t day);
+/* Sets the day of the newest message, and that of the trusted date (trusted_date.h). Drops the
+ * positions that have ended before both. */
+void markers_set_day(struct read_markers *markers, uint32_t day, uint32_t trusted_day);
 
 /* This person has seen all messages of the room before `seq`. A position never falls. */
 void markers_raise(struct read_markers *markers, const struct sender_id *sender_id, bool has_name,

@@ -62,7 +62,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
-        ws_cases years)
+        wrong_date ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")

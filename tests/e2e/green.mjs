@@ -131,6 +131,18 @@ else if (apart(import.meta.url)) describe('green', () => {
     await two.must('cmp /mnt/away/*.bak /mnt/disk/chat/*.bak');
     await green(one);
 
+    // After a jump of the date, a backup replaces no other, here or at the other end.
+    const lastSaw = day => two.must(`systemctl stop livetea
+      echo "$(date -d '${day}' +%s)000 0 0" >/var/lib/livetea/clock; systemctl start livetea`);
+    await lastSaw('-399 days');
+    await green(one);
+    assert.match(await backup(), /^0 .*the date has jumped ahead/s);
+    await two.must('cd /mnt/disk/chat; test -s Extra.bak && cmp /mnt/away/*.bak ???.bak');
+    await lastSaw('now');
+    await green(one);
+    assert.equal(await backup(), '0 ');
+    await two.must('test ! -e /mnt/disk/chat/Extra.bak');
+
     await two.must("touch -d '-2 days' /var/lib/livetea/check-backup");
     await says(one, 1, /No nightly backup has finished for over a day on tea-2/);
     await two.must("sed -i 's/^command =/commands =/' /etc/livetea/livetea.conf");

@@ -153,8 +153,8 @@ static void read_heartbeat(struct slice bytes)
 static void read_markers(struct slice records)
 {
     struct read_markers *forward = markers_new(), *backward = markers_new();
-    markers_set_day(forward, TODAY);
-    markers_set_day(backward, TODAY);
+    markers_set_day(forward, TODAY, UINT32_MAX);
+    markers_set_day(backward, TODAY, UINT32_MAX);
     (void)markers_merge(forward, records);
     for (size_t i = records.len / READ_RECORD_SIZE; i > 0; i--)
         (void)markers_merge(backward,

@@ -54,4 +54,9 @@ void file_faults_pass_deadlines(struct simulation *simulation)
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].process.clock_wrong_ms = latest_ms;
     file_faults_pass_time(simulation, FILE_SEND_MAX_MS + 2 * HOUR_MS);
+    /* Nodes delete by the new date only when it has lasted a day. */
+    for (int half = 0; half < 2; half++) {
+        simulation_run(simulation, NOTICED_MS);
+        file_faults_pass_time(simulation, 12 * (int64_t)HOUR_MS);
+    }
 }

@@ -76,7 +76,7 @@ static void let_read(struct computer *computer)
 
 static void save_all(void)
 {
-    markers_set_day(safe, (uint32_t)day);
+    markers_set_day(safe, (uint32_t)day, UINT32_MAX);
     for (unsigned i = 0; i < NODES; i++) {
         if (!computer_run(&cluster.computers[i], save, &cluster.computers[i])) continue;
         markers_merge(safe, buf_slice(&young[i]));
@@ -207,8 +207,8 @@ static void what_stays_different_does_not_hold_up_the_rest(void **state)
 {
     struct read_markers *asking = markers_new(), *answering = markers_new();
     size_t largest;
-    markers_set_day(asking, 20030);
-    markers_set_day(answering, 20000);
+    markers_set_day(asking, 20030, UINT32_MAX);
+    markers_set_day(answering, 20000, UINT32_MAX);
     for (size_t i = 0; i < 20 * READ_BUCKETS; i++)
         raise_one(answering, i % READ_BUCKETS, (unsigned)(i / READ_BUCKETS), false);
     raise_one(answering, READ_BUCKETS - 1, 99, true);

@@ -18,7 +18,7 @@ static struct room_key tea, cake;
 static struct read_markers *make(void)
 {
     struct read_markers *markers = markers_new();
-    markers_set_day(markers, TODAY);
+    markers_set_day(markers, TODAY, UINT32_MAX);
     return markers;
 }
 
@@ -275,20 +275,20 @@ static void people_who_return_are_kept_longest(void **state)
     markers_raise(markers, &ann, true, &tea, 1);
     markers_raise(markers, &ann, true, &tea, 2);
     markers_raise(markers, &bob, true, &tea, 1);
-    markers_set_day(markers, TODAY + 1);
+    markers_set_day(markers, TODAY + 1, UINT32_MAX);
     markers_raise(markers, &bob, true, &tea, 1); /* not higher, but it counts as a visit */
-    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS);
+    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS, UINT32_MAX);
     assert_int_equal(markers_count(markers), 3);
-    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS + 1);
+    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS + 1, UINT32_MAX);
     assert_int_equal(up_to(markers, &nameless, &tea), 0);
     assert_int_equal(markers_count(markers), 2);
-    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS);
+    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS, UINT32_MAX);
     assert_int_equal(up_to(markers, &ann, &tea), 2);
-    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS + 1);
+    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS + 1, UINT32_MAX);
     assert_int_equal(up_to(markers, &ann, &tea), 0);
-    markers_set_day(markers, TODAY + 1 + READ_KEPT_DAYS);
+    markers_set_day(markers, TODAY + 1 + READ_KEPT_DAYS, UINT32_MAX);
     assert_int_equal(up_to(markers, &bob, &tea), 1);
-    markers_set_day(markers, TODAY + 2 + READ_KEPT_DAYS);
+    markers_set_day(markers, TODAY + 2 + READ_KEPT_DAYS, UINT32_MAX);
     assert_int_equal(markers_count(markers), 0);
 }
 
@@ -297,17 +297,28 @@ static void a_name_on_the_same_day_does_not_count_as_a_return(void **state)
     struct read_markers *markers = *state;
     markers_raise(markers, &ann, false, &tea, 1);
     markers_raise(markers, &ann, true, &tea, 1);
-    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS);
+    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS, UINT32_MAX);
     assert_int_equal(up_to(markers, &ann, &tea), 1);
-    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS + 1);
+    markers_set_day(markers, TODAY + READ_KEPT_FIRST_DAYS + 1, UINT32_MAX);
     assert_int_equal(up_to(markers, &ann, &tea), 0);
+}
+
+static void a_message_from_the_future_drops_no_position(void **state)
+{
+    struct read_markers *markers = *state, *other = make();
+    markers_raise(markers, &ann, false, &tea, 1);
+    markers_set_day(markers, TODAY + 400, TODAY);
+    markers_set_day(other, TODAY + 400, TODAY);
+    merge_all(other, markers);
+    assert_int_equal(markers_count(other), 1);
+    markers_free(other);
 }
 
 static void dropped_positions_do_not_return(void **state)
 {
     struct read_markers *markers = *state, *slow = make();
     markers_raise(slow, &ann, false, &tea, 1);
-    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS + 1);
+    markers_set_day(markers, TODAY + READ_KEPT_NAMELESS_DAYS + 1, UINT32_MAX);
     merge_all(markers, slow);
     assert_int_equal(markers_count(markers), 0);
     markers_free(slow);
@@ -321,12 +332,12 @@ static void invented_ids_push_out_each_other(void **state)
         struct sender_id sender_id = person(i, 1);
         markers_raise(markers, &sender_id, true, &tea, 9);
     }
-    markers_set_day(markers, TODAY + 1);
+    markers_set_day(markers, TODAY + 1, UINT32_MAX);
     for (unsigned i = 0; i < REGULARS; i++) {
         struct sender_id sender_id = person(i, 1);
         markers_raise(markers, &sender_id, true, &tea, 10);
     }
-    markers_set_day(markers, TODAY + 5);
+    markers_set_day(markers, TODAY + 5, UINT32_MAX);
     for (unsigned i = 0; i < INVENTED; i++) {
         struct sender_id sender_id = person(REGULARS + i, 1);
         markers_raise(markers, &sender_id, i % 2 == 0, &tea, 10);
@@ -345,7 +356,7 @@ static void a_person_has_a_limited_number_of_rooms(void **state)
         struct room_key key = room(i);
         markers_raise(markers, &ann, true, &key, 1);
     }
-    markers_set_day(markers, TODAY + 1);
+    markers_set_day(markers, TODAY + 1, UINT32_MAX);
     markers_raise(markers, &ann, true, &tea, 1);
     assert_int_equal(sum_of(markers, &ann), READ_ROOMS_MAX);
     assert_int_equal(up_to(markers, &ann, &tea), 1);
@@ -355,7 +366,7 @@ static void threads_do_not_push_out_rooms(void **state)
 {
     struct read_markers *markers = *state;
     markers_raise(markers, &ann, true, &tea, 7);
-    markers_set_day(markers, TODAY + 30);
+    markers_set_day(markers, TODAY + 30, UINT32_MAX);
     for (unsigned i = 1; i <= 2 * READ_ROOMS_MAX; i++) {
         struct room_key key = marker_of_thread(i);
         markers_raise(markers, &ann, true, &key, 1);
@@ -370,7 +381,7 @@ static void an_account_keeps_all_its_positions(void **state)
         struct room_key key = {{(uint8_t)i, (uint8_t)(i >> 8)}};
         markers_raise_lasting(markers, &ann, &key, 1);
     }
-    markers_set_day(markers, TODAY + 20 * READ_KEPT_DAYS);
+    markers_set_day(markers, TODAY + 20 * READ_KEPT_DAYS, UINT32_MAX);
     markers_raise_lasting(markers, &ann, &tea, 2);
     assert_int_equal(markers_count(markers), READ_LASTING_ROOMS_MAX + 1);
     assert_int_equal(up_to(markers, &ann, &tea), 2);
@@ -384,7 +395,7 @@ static void threads_never_evict_the_rooms_of_an_account(void **state)
     const struct sender_id first = person(0, 1);
     markers_raise_lasting(markers, &first, &tea, 7);
     markers_raise_lasting(markers, &first, &marker_of_all, 9);
-    markers_set_day(markers, TODAY + 2 * READ_KEPT_DAYS);
+    markers_set_day(markers, TODAY + 2 * READ_KEPT_DAYS, UINT32_MAX);
     for (unsigned i = 0; i < READ_LASTING_BUCKET_MAX + 2 * MORE; i++) {
         struct sender_id reader =
             person(i < READ_LASTING_ROOMS_MAX + MORE ? 0 : 1 + i % (PEOPLE - 1), 1);
@@ -438,6 +449,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_name_on_the_same_day_does_not_count_as_a_return, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(dropped_positions_do_not_return, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_message_from_the_future_drops_no_position, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(invented_ids_push_out_each_other, setup, teardown),
         cmocka_unit_test_setup_teardown(an_account_keeps_all_its_positions, setup, teardown),
         cmocka_unit_test_setup_teardown(threads_never_evict_the_rooms_of_an_account, setup,

@@ -27,7 +27,6 @@
 #include "cluster/node.h"
 #include "cluster/replicate/forward.h"
 #include "node/domain/access_log.h"
-#include "node/domain/backup_time.h"
 #include "node/domain/bot_scan.h"
 #include "node/domain/disk_space.h"
 #include "node/domain/event_waits.h"
@@ -35,6 +34,7 @@
 #include "node/domain/projector.h"
 #include "node/domain/provider_watch.h"
 #include "node/domain/report_make.h"
+#include "node/domain/saved_times.h"
 #include "node/fatal.h"
 #include "node/health.h"
 #include "node/loop.h"
@@ -109,7 +109,7 @@ struct domain_thread {
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
     struct markers_keeper markers;
-    struct backup_time backup_time;
+    struct saved_times times;
     struct barrier_msg *barriers; /* their events are applied here, but not on disk yet */
 };
 
@@ -545,7 +545,7 @@ static void send_report(struct domain_thread *domain, bool is_second)
     domain->told_presence = presence_version(node_presence(domain->node));
     domain->awaits_counts = report->awaits_counts;
     log_ready(domain, report);
-    backup_time_save(&domain->backup_time, &domain->loop, report->cluster.last_backup_at_ms);
+    saved_times_update(&domain->times, &domain->loop, &report->cluster);
     follow_store(domain);
     if (is_second) sync_cursors(domain);
     domain->leads = report->cluster.is_leader;
@@ -902,6 +902,9 @@ static void on_msg(void *owner, struct msg *msg)
 static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
 {
     const struct config *config = domain->config;
+    /* After an upgrade or a restore, only the history has a date. It may be old for good reasons,
+     * so it counts only if a retention time may be set. */
+    int64_t last_ms = domain->chat.deletions.last_order != 0 ? domain->chat.at_ms : 0;
     struct node_options node_options = {
         .loop = &domain->loop,
         .handler = {.owner = domain,
@@ -915,6 +918,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .chat = &domain->chat,
         .dir = domain->dir,
         .meta = domain->meta,
+        .date = trusted_date_load(domain->dir->path, last_ms),
         .name = config->node.name,
         .cluster_name = config->cluster.name,
         .listen = config->cluster.listen,
@@ -1020,7 +1024,7 @@ int domain_thread_run(struct domain_thread *domain, const struct other_threads *
     if (rv != 0) return rv;
     tell_store_use(domain, false);
     node_set_files(domain->node, &(struct files_status){.lacks_from = 1});
-    node_note_backup(domain->node, backup_time_load(&domain->backup_time, domain->dir));
+    node_note_backup(domain->node, saved_times_open(&domain->times, domain->dir));
     tell_markers(domain);
     follow_store(domain);
     return loop_start(&domain->thread, &domain->loop, LOOP_NORMAL, "domain", errmsg);

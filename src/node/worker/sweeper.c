@@ -25,6 +25,7 @@ struct sweeper {
     bool is_busy, has_failed;
     uint64_t round_ms;    /* monotonic time of the next round for retention times */
     uint64_t retry_ms;    /* monotonic; after a failure nothing begins before it */
+    int64_t date_ms;      /* the trusted date when the round began */
     size_t sent, open;    /* chores that were submitted, and those without a response */
     struct sweep sweep;   /* belongs to the pool during a read */
     struct review review; /* belongs to the pool during a read */
@@ -108,7 +109,7 @@ static void read_chores(void *owner, struct event_reader *reader, int status)
     struct sweep *sweep = &sweeper->sweep;
     if (status == 0) {
         switch (sweeper->round) {
-        case ROUND_RETENTION: status = sweep_expired(sweep, reader, clock_wall_ms()); break;
+        case ROUND_RETENTION: status = sweep_expired(sweep, reader, sweeper->date_ms); break;
         case ROUND_PURGE: status = sweep_purge(sweep, reader); break;
         case ROUND_REVIEW: status = sweep_missed(sweep, &sweeper->review, reader); break;
         }
@@ -134,6 +135,7 @@ void sweeper_look(struct sweeper *sweeper)
     else
         sweeper->round = deletions->purges_count > 0 ? ROUND_PURGE : ROUND_REVIEW;
     sweeper->sent = 0;
+    sweeper->date_ms = trusted_date_now(thread->report->cluster.date);
     sweeper->is_busy = background_search(thread->background, slice_of("sweeper"), read_chores,
                                          send_some, sweeper) == 0;
 }

@@ -1,0 +1,69 @@
+#include "store/trusted_date.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "chat/account.h"
+
+enum { JITTER_MS = 1000, SAVE_EVERY_MS = 10 * 60 * 1000, FILE_SIZE = 64 };
+
+int64_t trusted_date_update(struct trusted_date *date, int64_t wall_ms, uint64_t now_ms)
+{
+    if (date->offset_ms == 0) date->offset_ms = wall_ms - (int64_t)now_ms;
+    int64_t jump_ms = wall_ms - (int64_t)now_ms - date->offset_ms;
+    if (llabs(jump_ms) > JITTER_MS) date->offset_ms += jump_ms;
+    if (jump_ms > DAY_IN_MS) {
+        date->ahead_ms += jump_ms;
+        date->until_ms = wall_ms + DAY_IN_MS;
+    } else if (jump_ms < -JITTER_MS) {
+        date->ahead_ms += jump_ms;
+        date->until_ms += jump_ms;
+    }
+    if (date->ahead_ms <= DAY_IN_MS || wall_ms >= date->until_ms)
+        date->ahead_ms = date->until_ms = 0;
+    return wall_ms - date->ahead_ms;
+}
+
+int64_t trusted_date_now(struct trusted_date date)
+{
+    return trusted_date_update(&date, clock_wall_ms(), clock_ms());
+}
+
+static bool take_time(struct slice *rest, char separator, int64_t *ms)
+{
+    uint64_t number;
+    if (!slice_to_u64(slice_cut(rest, separator), &number) || number > AT_MS_MAX) return false;
+    *ms = (int64_t)number;
+    return true;
+}
+
+struct trusted_date trusted_date_load(const char *data_dir, int64_t last_ms)
+{
+    char path[PATH_MAX];
+    struct trusted_date date = {0};
+    int64_t saved_ms;
+    LOCAL_BUF(text, FILE_SIZE);
+    snprintf(path, sizeof path, "%s/" TRUSTED_DATE_FILE, data_dir);
+    (void)file_load(path, &text, NULL);
+    struct slice rest = buf_slice(&text);
+    if (take_time(&rest, ' ', &saved_ms) && take_time(&rest, ' ', &date.ahead_ms) &&
+        take_time(&rest, '\n', &date.until_ms) && date.ahead_ms <= saved_ms + SAVE_EVERY_MS)
+        last_ms = saved_ms;
+    else
+        date = (struct trusted_date){0};
+    if (last_ms != 0) date.offset_ms = last_ms - (int64_t)clock_ms();
+    (void)trusted_date_update(&date, clock_wall_ms(), clock_ms());
+    return date;
+}
+
+void trusted_date_add(struct buf *out, struct trusted_date date)
+{
+    int64_t wall_ms = clock_wall_ms();
+    (void)trusted_date_update(&date, wall_ms, clock_ms());
+    buf_printf(out, "%" PRId64 " %" PRId64 " %" PRId64 "\n", wall_ms - wall_ms % SAVE_EVERY_MS,
+               date.ahead_ms, date.until_ms);
+}
