@@ -2,6 +2,8 @@
 
 #include <cjose/cjose.h>
 
+#include "base/crypto.h"
+
 enum { SKEW_S = 120, KEY_MAX = 64 * 1024, KEYS_MAX = 32, SUBJECT_MAX = 255 };
 
 /* A key may leave these members out. */
@@ -52,6 +54,19 @@ static const char *check_signature(cjose_jws_t *jws, const struct json *keys)
     return "none of the provider's keys has signed it";
 }
 
+/* RFC 7515: `crit` lists extensions that the reader must understand, and we support none. */
+static const char *check_header(struct slice token)
+{
+    struct json *header = NULL;
+    LOCAL_BUF(text, token.len);
+    if (!crypto_base64url_decode(&text, slice_cut(&token, '.')) ||
+        json_parse(&header, buf_slice(&text), NULL) != 0)
+        return "its header is not JSON";
+    bool has_extension = json_get(header, "crit") != NULL;
+    json_free(header);
+    return has_extension ? "its header requires an unknown extension (crit)" : NULL;
+}
+
 static bool is_for(const struct json *claims, struct slice client_id)
 {
     const struct json *audience = json_get(claims, "aud");
@@ -74,6 +89,7 @@ static const char *check_claims(const struct json *claims, const struct id_token
         return "it has expired, or a clock is wrong";
     if (json_to_double(json_get(claims, "nbf"), 0) - SKEW_S > now_s)
         return "it is not valid yet, or a clock is wrong";
+    if (json_to_double(json_get(claims, "iat"), 0) <= 0) return "it has no time of issue (iat)";
     return subject.len == 0 || subject.len > SUBJECT_MAX ? "it has no valid subject" : NULL;
 }
 
@@ -87,6 +103,7 @@ int id_token_read(struct json **claims, struct slice token, const struct id_toke
     const char *wrong = "it is missing or not a signed JWT";
     *claims = NULL;
     if (jws != NULL) wrong = check_signature(jws, json_get(wanted->keys, "keys"));
+    if (wrong == NULL) wrong = check_header(token);
     if (wrong == NULL && (!cjose_jws_get_plaintext(jws, &payload, &len, NULL) ||
                           json_parse(claims, slice_make(payload, len), NULL) != 0))
         wrong = "its claims are not JSON";

@@ -216,6 +216,9 @@ describe('a provider that misbehaves', { skip }, () => {
       [claim({ azp: 'another' }), /another client/], [claim({ aud: { rsa: 'rsa' } }), /another client/],
       [claim({ iss: 'another' }), /another issuer/],
       [claim({ exp: now - 600 }), /expired/], [claim({ exp: undefined }), /expired/], [claim({ nbf: now + 3600 }), /not valid yet/],
+      [claim({ iat: undefined }), /no time of issue/], [claim({ iat: 'now' }), /no time of issue/],
+      ...[['tea'], [], 'tea', null].map(crit =>
+        [claims => signJwt(claims, keys.ES256, { crit, tea: 1 }), /unknown extension/]),
       [claim({ sub: '' }), /no valid subject/], [claim({ sub: 7 }), /no valid subject/],
       [claims => `${part({ alg: 'none' })}.${part(claims)}.`, notSigned],
       [withMac(clientSecret), notSigned], [withMac(keys.RS256.public.n), notSigned],
