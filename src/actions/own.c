@@ -34,11 +34,19 @@ static void plan_set_status(struct task *task)
     }
 }
 
+void plan_end_token_if_asked(struct task *task)
+{
+    const struct credential *token = account_first(own_account(task), CREDENTIAL_TOKEN);
+    if (token != NULL && params_flag(&task->params, "end_token"))
+        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = token->number;
+}
+
 /* It comes before linking, which deletes the second factor. */
 static void plan_check_password(struct task *task)
 {
     task_check_password(task, own_account(task));
     task_check_code(task, own_account(task));
+    plan_end_token_if_asked(task);
 }
 
 /* The new password ends all sessions, so the caller gets a new one. */
@@ -47,9 +55,7 @@ static void plan_change_password(struct task *task)
     memcpy(task->login, task->actor.login, sizeof task->login);
     task_check_password(task, own_account(task));
     if (!task_add_password(task, "new_password")) return;
-    const struct credential *token = account_first(own_account(task), CREDENTIAL_TOKEN);
-    if (token != NULL && params_flag(&task->params, "end_token"))
-        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = token->number;
+    plan_end_token_if_asked(task);
     task_add_session(task, WAY_PASSWORD);
 }
 
@@ -104,15 +110,14 @@ const struct action action_set_status = {
     .plan = plan_set_status};
 const struct action action_change_password = {
     .access = ACTION_PERSON,
-    .fields = FIELDS({.name = "password"}, {.name = "new_password"},
-                     {"end_token", .type = FIELD_FLAG, .is_form_only = true}),
+    .fields = FIELDS({.name = "password"}, {.name = "new_password"}, {END_TOKEN_FIELD}),
     .has_password = true,
     .plan = plan_change_password};
-const struct action action_check_password = {.access = ACTION_PERSON,
-                                             .fields =
-                                                 FIELDS({.name = "password"}, {.name = "code"}),
-                                             .has_password = true,
-                                             .plan = plan_check_password};
+const struct action action_check_password = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS({.name = "password"}, {.name = "code"}, {END_TOKEN_FIELD}),
+    .has_password = true,
+    .plan = plan_check_password};
 const struct action action_end_session = {
     .access = ACTION_PERSON, .target = "id", .plan = plan_end_session};
 const struct action action_make_token = {.access = ACTION_PERSON, .plan = plan_make_token};

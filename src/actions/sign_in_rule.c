@@ -74,6 +74,7 @@ static void plan_set_factor(struct task *task)
         step = code_step_of(seed, task_field(task, "code"), task->tables.directory.now_ms);
     task_check_password(task, account);
     task_add(task, EVENT_FACTOR_SET)->body = (struct account_body){.step = step, .text = text};
+    plan_end_token_if_asked(task);
     task_add_session(task, WAY_PASSWORD);
     if (task->tables.format < event_kinds[EVENT_FACTOR_SET].format)
         task_reject(task, CHAT_NOT_YET);
@@ -103,7 +104,7 @@ const struct action action_require = {
     .plan = plan_require};
 const struct action action_set_factor = {
     .access = ACTION_PERSON,
-    .fields = FIELDS({.name = "password"}, {.name = "seed"}, {.name = "code"}),
+    .fields = FIELDS({.name = "password"}, {.name = "seed"}, {.name = "code"}, {END_TOKEN_FIELD}),
     .has_password = true,
     .plan = plan_set_factor};
 const struct action action_end_factor = {.access = ACTION_PERSON,

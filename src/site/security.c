@@ -19,6 +19,7 @@ struct security_page {
     const char *heading, *form, *button;
     struct slice login, password, seed, key, uri, qr_box, qr_path;
     bool is_short, links, has_form, enrols, is_on, asks_code, at_code;
+    bool offers_end_token, ends_token;
 };
 
 struct security_shared;
@@ -126,6 +127,8 @@ static void show(struct form_page *page)
     view.button = view.links ? "Link my account" : view.is_on ? "Turn off" : "Turn on";
     view.at_code = page->task != NULL && form_page_blames(page, page->task->action, "code");
     if (view.at_code) view.password = task_field(page->task, "password");
+    view.offers_end_token = !view.is_on && account_first(account, CREDENTIAL_TOKEN) != NULL;
+    view.ends_token = page->task == NULL || params_flag(&page->task->params, "end_token");
     if (view.links) view.heading = "Single sign-on";
     if (report != NULL && report->cluster.format < event_kinds[EVENT_FACTOR_SET].format) {
         view.f.error = slice_from(chat_rejection_message(CHAT_NOT_YET));

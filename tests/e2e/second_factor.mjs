@@ -245,6 +245,23 @@ test('under "provider", links offer no password, but the operator gets a person 
   assert.equal((await guest.open('/-/admin')).path, '/-/admin');
 });
 
+test('setting up a factor offers to revoke the token that was made without one', limit, async () => {
+  for (const [login, choice, status] of [['ends', { end_token: 'true' }, 401], ['keeps', {}, 200]]) {
+    const { token } = await must(node, 'POST /api/me/token', await addPerson(cluster, login));
+    const guest = await new Guest(node).signIn(login);
+    const isChecked = () => /name="end_token"[^>]* checked/.test(guest.page.html);
+    await guest.open('/-/security');
+    assert.ok(isChecked());
+    const app = new App(keyOn(guest)), seed = attribute(input(guest, 'seed'), 'value');
+    await guest.post({ do: 'factor', password, seed, code: app.wrong, ...choice });
+    assert.equal(isChecked(), 'end_token' in choice);
+    await must(node, 'GET /api/me', token);
+    await guest.post({ do: 'factor', password, seed, code: app.next(), ...choice });
+    assert.equal(guest.page.path, '/');
+    assert.equal((await ask(node, 'GET /api/me', token)).status, status);
+  }
+});
+
 test('no seed is in an export, the feed or a log', limit, async () => {
   await enrolled('tor');
   const hexOf = ({ key }) => execFileSync('oathtool', ['--totp', '--base32', '--verbose', key], { encoding: 'utf8' }).match(/Hex secret: (\w+)/)[1];
