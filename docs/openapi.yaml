@@ -1436,7 +1436,9 @@ paths:
       tags: [Accounts]
       operationId: setSignInRule
       summary: Set that rule
-      description: Without `confirm`, it only says whom the rule would affect. Needs data format 4.
+      description: >-
+        Without `confirm`, it only says whom the rule would affect. Lowering the rule needs the
+        cluster's secret. Needs data format 4.
       security: *managers
       requestBody:
         required: true

@@ -53,6 +53,9 @@ static void plan_require(struct task *task)
     if (rule == accounts_rule(task->tables.accounts)) return;
     if (task->tables.format < event_kinds[EVENT_SIGN_IN_RULE_SET].format)
         task_reject(task, CHAT_NOT_YET);
+    else if (rule < accounts_rule(task->tables.accounts) && task->actor.kind != PRINCIPAL_OPERATOR)
+        task_fail(task, 403, "forbidden", "rule",
+                  "Only the operator can lower the rule, with 'livetea accounts require'.");
     else if (rule == RULE_PROVIDER && config->accounts.oidc_issuer[0] == '\0' &&
              config->http.user_header[0] == '\0')
         task_fail(task, 409, "no_provider", "rule",

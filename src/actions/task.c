@@ -60,12 +60,30 @@ bool task_check(struct task *task)
     return task_fail(task, 400, "invalid_form", error.field, error.message.text);
 }
 
+/* The rules of rooms see only the account's role, which its token may lack (chat/credentials.h). */
+static bool check_lapsed_role(struct task *task)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    if (principal_is_admin(&task->actor) || !accounts_is_admin(accounts, &task->actor.id))
+        return true;
+    for (size_t i = 0; i < task->steps_count; i++) {
+        const struct task_step *step = &task->steps[i];
+        if (!is_management_kind(step->kind)) continue;
+        const struct room_card *card = catalog_find(task->tables.catalog, step->room);
+        struct command command = {
+            .kind = step->kind, .sender_id = task->actor.id, .text = step->body.text};
+        if (card != NULL && room_needs_admin(accounts, card, &command))
+            return task_reject(task, CHAT_FORBIDDEN);
+    }
+    return true;
+}
+
 bool task_plan(struct task *task)
 {
     if (task->action->needs_accounts && !accounts_enabled(task->tables.accounts))
         return task_reject(task, CHAT_ACCOUNTS_OFF);
     task->action->plan(task);
-    return task->outcome.status == 0;
+    return task->outcome.status == 0 && check_lapsed_role(task);
 }
 
 /* ---- planning ---- */

@@ -162,7 +162,12 @@ static void send_error(struct request_context *ctx, int status, const char *code
 {
     struct buf *body = context_begin_json(ctx);
     json_add_text(body, "error", slice_from(code));
-    json_add_text(body, "message", slice_from(message));
+    LOCAL_BUF(text, 4 * ERRMSG_MAX);
+    buf_add(&text, slice_from(message));
+    if (status == 403 && ctx->caller.has_lapsed_role)
+        buf_add(&text, slice_of(" This token administers only for a day after its owner has signed "
+                                "in. Open the chat, and try again."));
+    json_add_text(body, "message", buf_slice(&text));
     buf_add(body, slice_of("}\n"));
     send_response(ctx, uncached(status, "application/json", buf_slice(body)));
 }

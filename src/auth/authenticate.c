@@ -161,6 +161,9 @@ static const struct credential *find_account(const struct auth_request *request,
     caller->principal = principal_of(account);
     caller->credential = credential_ref_of(account, credential);
     caller->has_credential = true;
+    caller->has_lapsed_role = credential->kind == CREDENTIAL_TOKEN &&
+                              directory_role_has_lapsed(&request->directory, account);
+    if (caller->has_lapsed_role) caller->principal.is_admin = false;
     return credential;
 }
 

@@ -55,25 +55,64 @@ static bool is_live(const struct directory *directory, const struct account *acc
                     const struct credential *credential)
 {
     if (!account->is_active || credential->ends_ms <= directory->now_ms) return false;
-    if (credential->kind == CREDENTIAL_TOKEN)
-        return account->role == ROLE_BOT || account_has_password(account) ||
-               directory->now_ms - account->signed_in_ms < EXTERNAL_TOKEN_MS;
-    if (credential->kind == CREDENTIAL_RESET_LINK &&
-        !accounts_is_admin(directory->accounts, &account->reset_by))
-        return false;
-    return memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
+    return credential->kind == CREDENTIAL_TOKEN ||
+           memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
+}
+
+/* Does a provider or a proxy sign this person in, and has it not done so for `span_ms`? */
+static bool is_unconfirmed(const struct directory *directory, const struct account *account,
+                           int64_t span_ms)
+{
+    return account_is_person(account) && !account_has_password(account) &&
+           directory->now_ms - account->signed_in_ms >= span_ms;
+}
+
+static bool meets_rule(const struct accounts *accounts, const struct account *account)
+{
+    return accounts_shortfall(accounts, account, accounts_rule(accounts)) == CHAT_ACCEPTED;
+}
+
+bool directory_role_has_lapsed(const struct directory *directory, const struct account *account)
+{
+    bool is_strict = accounts_rule(directory->accounts) == RULE_PROVIDER;
+    return account->role == ROLE_ADMIN &&
+           is_unconfirmed(directory, account, is_strict ? SESSION_EXTERNAL_MS : EXTERNAL_TOKEN_MS);
+}
+
+/* An account does not record that the provider has refused it. But a refusal leaves it without
+ * sessions, token and invitations. */
+static bool may_be_refused(const struct account *account)
+{
+    return account->has_identity && (account->is_admitted || account->is_covered) &&
+           account_first(account, CREDENTIAL_SESSION) == NULL &&
+           account_first(account, CREDENTIAL_TOKEN) == NULL &&
+           account_first(account, CREDENTIAL_INVITATION) == NULL;
+}
+
+/* A link works only while a token of its maker, made at the same time, could still administer. */
+static enum standing link_standing(const struct directory *directory, const struct account *account,
+                                   const struct credential *link)
+{
+    const struct accounts *accounts = directory->accounts;
+    const struct sender_id *id =
+        link->kind == CREDENTIAL_RESET_LINK ? &account->reset_by : &account->id;
+    const struct account *maker = accounts_find(accounts, id);
+    if (!accounts_is_admin(accounts, id) || maker->reset_ms > link->made_ms) return STANDING_ENDED;
+    bool has_lapsed = directory_role_has_lapsed(directory, maker) || may_be_refused(maker) ||
+                      !meets_rule(accounts, maker);
+    return has_lapsed ? STANDING_LAPSED : STANDING_VALID;
 }
 
 enum standing directory_standing(const struct directory *directory, const struct account *account,
                                  const struct credential *credential)
 {
-    const struct accounts *accounts = directory->accounts;
     if (!is_live(directory, account, credential)) return STANDING_ENDED;
-    if (credential->kind > CREDENTIAL_SESSION) return STANDING_VALID;
-    if (credential_until_ms(credential) <= directory->now_ms) return STANDING_LAPSED;
-    return accounts_shortfall(accounts, account, accounts_rule(accounts)) == CHAT_ACCEPTED
-               ? STANDING_VALID
-               : STANDING_SHORT;
+    if (credential->kind > CREDENTIAL_SESSION) return link_standing(directory, account, credential);
+    bool has_lapsed = credential->kind == CREDENTIAL_TOKEN
+                          ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
+                          : credential_until_ms(credential) <= directory->now_ms;
+    if (has_lapsed) return STANDING_LAPSED;
+    return meets_rule(directory->accounts, account) ? STANDING_VALID : STANDING_SHORT;
 }
 
 const struct credential *directory_find_in(const struct directory *directory,

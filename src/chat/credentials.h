@@ -53,9 +53,13 @@ struct credential_ref credential_ref_of(const struct account *account,
 /* When it stops working unless it is renewed: it lapses or ends then. */
 int64_t credential_until_ms(const struct credential *credential);
 
+/* Is this an administrator who must sign in again before their token administers and their links
+ * work? Under RULE_PROVIDER, those last no longer than a session. */
+bool directory_role_has_lapsed(const struct directory *directory, const struct account *account);
+
 enum standing {
     STANDING_ENDED,
-    STANDING_LAPSED, /* a session reads nothing until the person is named again */
+    STANDING_LAPSED, /* it opens nothing until its owner, or a link's maker, signs in again */
     STANDING_SHORT,  /* a session or token reads nothing until the account meets the sign-in rule */
     STANDING_VALID
 };

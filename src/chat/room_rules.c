@@ -20,13 +20,31 @@ static bool is_admin(const struct account *account)
     return account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR;
 }
 
-bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
-                        const struct account *account)
+static bool is_managed_by_member(const struct accounts *accounts, const struct room_card *card,
+                                 const struct sender_id *id)
 {
-    if (is_admin(account) || sender_id_equal(&account->id, &card->state.creator)) return true;
+    if (sender_id_equal(id, &card->state.creator)) return true;
     const struct account *creator = accounts_find(accounts, &card->state.creator);
     return room_is_private(card->key) &&
            (account_membership(creator, &card->id) == NULL || !creator->is_active);
+}
+
+bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
+                        const struct account *account)
+{
+    return is_admin(account) || is_managed_by_member(accounts, card, &account->id);
+}
+
+bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
+                      const struct command *command)
+{
+    struct id_list people;
+    if (command->kind == EVENT_ROOM_DEFAULT_SET) return true;
+    bool removes_another = command->kind == EVENT_MEMBER_REMOVED &&
+                           id_list_read(&people, command->text) &&
+                           !sender_id_equal(&people.ids[0], &command->sender_id);
+    return (removes_another || event_kinds[command->kind].author == BY_MANAGER) &&
+           !is_managed_by_member(accounts, card, &command->sender_id);
 }
 
 bool room_is_deserted(const struct accounts *accounts, const struct room_card *card)

@@ -33,6 +33,9 @@ bool room_fits_account(const struct catalog *catalog, const struct account *acco
  * private room is gone, all its members may. */
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
                         const struct account *account);
+/* Does room_judge accept this command only if its sender is an administrator? */
+bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
+                      const struct command *command);
 /* Is it a private room without an active person? From data format 4 on, the operator can add
  * people to it. */
 bool room_is_deserted(const struct accounts *accounts, const struct room_card *card);

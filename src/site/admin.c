@@ -42,7 +42,7 @@ struct admin_page {
     struct slice words, uses, bot, sender, older, backup, health, team, rule, rule_help;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
-    bool is_backup_old;
+    bool is_backup_old, may_raise_rule;
 };
 
 struct admin_shared;
@@ -135,6 +135,9 @@ static struct admin_row invitation_row(struct form_page *page, const struct list
     row.title = form_page_keep(page);
     buf_printf(&page->text, "Made by %.*s · Expires: %.*s", (int)by.len, by.at, (int)until.len,
                until.at);
+    struct directory directory = web_thread_directory(page->ctx->thread);
+    if (!directory_accepts(&directory, item->account, invitation))
+        buf_printf(&page->text, " · Paused until %.*s signs in", (int)by.len, by.at);
     row.detail.text = form_page_keep(page);
     return row;
 }
@@ -219,9 +222,9 @@ static void fill_rule(struct form_page *page, struct admin_page *view)
     rule_add_summary(&page->text, page->ctx->accounts, rule);
     view->rule_help = form_page_keep(page);
     if (view->f.question.len > 0) view->rule = task_field(page->task, "rule");
-    for (view->rules_count = 0; view->rules_count < SIGN_IN_RULES; view->rules_count++) {
-        size_t i = view->rules_count;
-        view->rules[i] =
+    view->may_raise_rule = rule + 1 < SIGN_IN_RULES;
+    for (size_t i = rule; i < SIGN_IN_RULES; i++) {
+        view->rules[view->rules_count++] =
             (struct form_choice){slice_from(rule_names[i]), slice_from(titles[i]), i == rule};
     }
 }
@@ -345,6 +348,10 @@ static bool on_success(struct form_page *page)
         buf_printf(&page->text, "Send this link to %s",
                    task->credential.kind == CREDENTIAL_INVITATION ? "those whom you invite"
                                                                   : task->login);
+        if (accounts_rule(page->ctx->accounts) == RULE_PROVIDER &&
+            !account_has_password(accounts_find(page->ctx->accounts, &task->actor.id)))
+            page->view.notice = slice_of("This link pauses when your daily sign-in runs out, until "
+                                         "you open the chat again.");
     }
     page->view.secret_label = form_page_keep(page);
     return false;

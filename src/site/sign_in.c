@@ -176,6 +176,7 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
     struct directory directory = web_thread_directory(page->ctx->thread);
     bool is_reset = page->ctx->route == ROUTE_RESET;
     const struct account *account;
+    struct credential_ref ref;
     const struct credential *link = link_find(
         &directory, page->link, is_reset ? CREDENTIAL_RESET_LINK : CREDENTIAL_INVITATION, &account);
     if (link != NULL && is_reset) {
@@ -184,6 +185,14 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
                (link->uses_left > 0 ||
                 link_begun(directory.accounts, &page->ctx->caller.cookie.visitor, link) != NULL)) {
         fill_join(page, view, link->role, account);
+    } else if (credential_token_read(&ref, page->link) &&
+               directory_find_in(&directory, &ref, STANDING_LAPSED, &account) != NULL) {
+        view->heading = "This link is paused";
+        view->f.error =
+            slice_of("The administrator who made this link must sign in again before it "
+                     "works. Ask them to open the chat, or ask for a new link.");
+        view->is_dead_end = view->signed_in_as.len == 0;
+        page->status = 410;
     } else {
         view->heading = "This link no longer works";
         view->f.error =

@@ -230,19 +230,20 @@ test('under "provider", links offer no password, but the operator gets a person 
   assertCode(await ask(node, 'POST /api/accounts', cluster.token(), { login: 'nobody', password }), 403, 'needs_provider');
 
   const guest = new Guest(node);
-  for (const [link, form] of [[(await operate(cluster, 'POST /api/invitations')).url, 'join'], [reset, 'reset']]) {
+  assert.match((await guest.open(reset)).html, /This link is paused/, 'its maker misses the rule');
+  await admin.open(await outputOf(accounts('reset', 'boss')));
+  await admin.post({ do: 'reset', new_password: password });
+  await enrol(admin);
+  await setRule('provider');
+  assert.equal((await admin.open('/-/admin')).path, '/-/admin');
+  const [again] = /\/-\/reset\/[\w-]+/.exec((await admin.post({ do: 'reset', login: 'eva' })).html);
+  for (const [link, form] of [[(await operate(cluster, 'POST /api/invitations')).url, 'join'], [again, 'reset']]) {
     assert.match((await guest.open(link)).html, /id="outside-form"/);
     assert.equal(input(guest, 'new_password'), undefined);
     await guest.post({ do: form, login: 'nobody', new_password: password });
     assert.match(guest.error, /requires single sign-on/);
   }
   assert.ok(!(await operate(cluster, 'GET /api/accounts')).accounts.some(({ login }) => login === 'nobody'));
-
-  await guest.open(await outputOf(accounts('reset', 'boss')));
-  await guest.post({ do: 'reset', new_password: password });
-  await enrol(guest);
-  await setRule('provider');
-  assert.equal((await guest.open('/-/admin')).path, '/-/admin');
 });
 
 test('setting up a factor offers to revoke the token that was made without one', limit, async () => {

@@ -120,7 +120,8 @@ struct list list_invitations(const struct directory *directory)
         const struct account *account = accounts_at(directory->accounts, i);
         for (size_t k = 0; k < account->credentials_count; k++) {
             const struct credential *link = &account->credentials[k];
-            if (link->uses_left > 0 && directory_accepts(directory, account, link))
+            if (link->uses_left > 0 &&
+                directory_standing(directory, account, link) != STANDING_ENDED)
                 add(&list, account, link);
         }
     }
