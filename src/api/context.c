@@ -208,10 +208,11 @@ int context_reject_token(struct request_context *ctx)
     const struct report *report = ctx->thread->report;
     struct outcome outcome =
         outcome_failed(401, "unauthorized", "No bot has this token. It may have been revoked.");
-    if (report != NULL && accounts_enabled(ctx->thread->accounts) && report->cluster.behind == 0)
+    bool may_lag = report == NULL || ctx->is_outdated;
+    if (!may_lag && accounts_enabled(ctx->thread->accounts) && report->cluster.behind == 0)
         errmsg_set(&outcome.message,
                    "This needs a valid token. If you sent one, it has expired or was revoked.");
-    else if (report == NULL || !report->cluster.is_ready)
+    else if (may_lag || !report->cluster.is_ready)
         outcome = outcome_failed(
             503, "catching_up", "This node is catching up. Try another one, or again in a moment.");
     outcome_respond(ctx, &outcome);

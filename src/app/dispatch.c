@@ -130,6 +130,19 @@ static void reject_caller(struct request_context *ctx, const struct http_request
     context_error(ctx, error->status, error->code, "%s", error->message.text);
 }
 
+/* This node has learned of the bot only while its request waited. */
+static void admit_new_bot(struct request_context *ctx, const struct http_request *request)
+{
+    if (request->is_too_large) {
+        /* body_max has dropped the body as a stranger's, so the bot must send it again. */
+        ctx->caller = (struct caller){.principal.kind = PRINCIPAL_ANONYMOUS};
+        ctx->is_outdated = true;
+    } else {
+        /* That wait did not include the bot's rooms, so the handler may need its own. */
+        ctx->has_waited = ctx->is_outdated = false;
+    }
+}
+
 /* Sets ctx->caller. Returns false if the request may not go on. */
 static bool find_caller(struct request_context *ctx, const struct http_request *request,
                         bool skipped_login, struct auth_error *error)
@@ -145,9 +158,11 @@ static bool find_caller(struct request_context *ctx, const struct http_request *
                                  .skipped_login = skipped_login,
                                  .directory = web_thread_directory(thread),
                                  .applied = thread->report == NULL ? 0 : thread->applied,
+                                 .has_waited = ctx->has_waited,
                                  .overview = thread->overview};
-    if (ctx->has_waited) asked.applied = UINT64_MAX;
+    bool was_unknown = ctx->has_waited && !ctx->caller.has_token;
     if (!authenticate(&ctx->api->auth, &asked, &ctx->caller, error)) return false;
+    if (was_unknown && ctx->caller.principal.kind == PRINCIPAL_BOT) admit_new_bot(ctx, request);
     if (ctx->caller.principal.kind == PRINCIPAL_ACCOUNT)
         sessions_use(thread, &ctx->caller.credential);
     return true;
@@ -294,7 +309,7 @@ static void on_barrier(void *owner, int status)
         on_events(ctx, status);
 }
 
-/* Somebody has just signed in at another node, or got into a room there. */
+/* Another node may just have made the credential, or let the caller into a room. */
 static void wait_for_events(struct request_context *ctx, const struct http_request *request)
 {
     ctx->data = http_request_copy(request);
@@ -348,7 +363,8 @@ static int check_upgrade_token(const struct web_thread *thread, const struct htt
     struct slice token = admin_bearer(http_header_get(request, "authorization"));
     if (!bot_token_is(token)) return 0;
     if (thread->report == NULL) return 503;
-    return auth_find_bot(thread->accounts, token) != NULL ? 0 : 401;
+    if (auth_find_bot(thread->accounts, token) != NULL) return 0;
+    return thread->report->cluster.is_ready ? 401 : 503;
 }
 
 static int on_upgrade(void *owner, struct conn *conn, const struct http_request *request)

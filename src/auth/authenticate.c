@@ -139,10 +139,20 @@ const struct account *auth_find_bot(const struct accounts *accounts, struct slic
     return accounts_find_bot(accounts, digest);
 }
 
-static bool find_bot(const struct auth_request *request, struct slice token, struct caller *caller)
+/* Clients do not repeat a request after a 401. So a node that may lack events catches up first. */
+static enum auth_problem unknown_or_ahead(const struct auth_request *request, bool may_lag)
+{
+    return may_lag && !request->has_waited ? AUTH_AHEAD : AUTH_UNKNOWN_TOKEN;
+}
+
+/* A bot's token has no event number, so any unknown one of the right form may be new. */
+static bool find_bot(const struct auth_request *request, struct slice token, struct caller *caller,
+                     struct auth_error *error)
 {
     const struct account *bot = auth_find_bot(request->directory.accounts, token);
     *caller = (struct caller){.has_token = bot != NULL, .has_credential = bot != NULL};
+    bool has_length = token.len == BOT_TOKEN_LEN || token.len == BOT_READ_TOKEN_LEN;
+    error->problem = unknown_or_ahead(request, has_length && bot_token_is(token));
     if (bot == NULL) return false;
     caller->principal = principal_named(PRINCIPAL_BOT, slice_from(bot->login));
     caller->credential = credential_ref_of(bot, account_first(bot, CREDENTIAL_TOKEN));
@@ -156,7 +166,9 @@ static const struct credential *find_account(const struct auth_request *request,
 {
     const struct account *account;
     const struct credential *credential = directory_find(&request->directory, ref, &account);
-    error->problem = ref->number > request->applied ? AUTH_AHEAD : AUTH_UNKNOWN_TOKEN;
+    error->problem =
+        unknown_or_ahead(request, credential == NULL && directory_may_lag(&request->directory, ref,
+                                                                          request->applied));
     if (credential == NULL || credential->kind > CREDENTIAL_SESSION) return NULL;
     caller->principal = principal_of(account);
     caller->credential = credential_ref_of(account, credential);
@@ -168,11 +180,14 @@ static const struct credential *find_account(const struct auth_request *request,
 }
 
 /* Explains why a token fails if it only falls short of the sign-in rule. Returns false. */
-static bool explain_rule(const struct directory *directory, const struct credential_ref *ref,
+static bool explain_rule(const struct auth_request *request, const struct credential_ref *ref,
                          struct auth_error *error)
 {
+    const struct directory *directory = &request->directory;
     const struct account *account;
     if (directory_find_in(directory, ref, STANDING_SHORT, &account) == NULL) return false;
+    error->problem = AUTH_AHEAD; /* its owner may just have met the rule at another node */
+    if (!request->has_waited) return false;
     struct outcome outcome = outcome_rejected(
         accounts_shortfall(directory->accounts, account, accounts_rule(directory->accounts)));
     return fail(error, AUTH_OTHER, outcome.status, outcome.code, outcome.message.text);
@@ -190,10 +205,13 @@ static bool check_bearer(const struct auth *auth, const struct auth_request *req
     if (!is_ours && !request->skipped_login) return true;
     if (credential_token_read(&ref, token)) {
         caller->has_token = find_account(request, &ref, caller, error) != NULL;
-        return caller->has_token || explain_rule(&request->directory, &ref, error);
+        if (!caller->has_token) return explain_rule(request, &ref, error);
+        /* Its owner may just have signed in at another node. A change needs the leader anyway. */
+        error->problem =
+            unknown_or_ahead(request, caller->has_lapsed_role && !is_read(request->http));
+        return error->problem != AUTH_AHEAD;
     }
-    error->problem = AUTH_UNKNOWN_TOKEN;
-    if (!find_bot(request, token, caller)) return false;
+    if (!find_bot(request, token, caller, error)) return false;
     bool is_guarded =
         request->skipped_login || (accounts_enabled(request->directory.accounts) &&
                                    (request->access == FOR_API || request->access == FOR_FILES ||
@@ -296,6 +314,7 @@ static bool find_api_client(const struct auth *auth, const struct auth_request *
     if (takes_cookie && find_session(auth, request, caller, error)) return true;
     if (login_read(&named, auth->config, request->conn, request->http) != LOGIN_KNOWN) return false;
     const struct account *account = accounts_find(accounts, &named.principal.id);
+    if (account == NULL) error->problem = unknown_or_ahead(request, true);
     if (account == NULL || !account->is_active || account->proof_number != 0) return false;
     caller->principal = principal_of(account);
     return true;
@@ -344,7 +363,8 @@ bool authenticate(const struct auth *auth, const struct auth_request *request,
     case FOR_FILES: return find_file_reader(auth, request, caller, error);
     case FOR_ACCOUNTS: return caller->has_token || find_manager(auth, request, caller, error);
     case FOR_WEBHOOKS:
-    case FOR_SLACK: (void)find_bot(request, request->bot_token, caller); break;
+    case FOR_SLACK:
+        return find_bot(request, request->bot_token, caller, error) || error->problem != AUTH_AHEAD;
     case FOR_PROBES:
     case FOR_MONITORS: (void)find_trusted(auth, request, caller, error); break;
     case FOR_TRUSTED: return find_trusted(auth, request, caller, error);

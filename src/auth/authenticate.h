@@ -61,7 +61,8 @@ struct auth_request {
     struct slice bot_token; /* only FOR_WEBHOOKS and FOR_SLACK: api/slack/token.h */
     bool skipped_login;     /* the path began with "/api/by-token" */
     struct directory directory;
-    uint64_t applied; /* the newest event here; UINT64_MAX = do not wait for later ones */
+    uint64_t applied;                /* the newest event here */
+    bool has_waited;                 /* for later events, so AUTH_AHEAD is not returned again */
     const struct overview *overview; /* may be NULL */
 };
 

@@ -134,3 +134,11 @@ const struct credential *directory_find(const struct directory *directory,
 {
     return directory_find_in(directory, ref, STANDING_VALID, account);
 }
+
+bool directory_may_lag(const struct directory *directory, const struct credential_ref *ref,
+                       uint64_t applied)
+{
+    const struct account *account;
+    return ref->number > applied ||
+           directory_find_in(directory, ref, STANDING_LAPSED, &account) != NULL;
+}

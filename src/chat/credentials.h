@@ -82,3 +82,6 @@ const struct credential *directory_find_in(const struct directory *directory,
 const struct credential *directory_find(const struct directory *directory,
                                         const struct credential_ref *ref,
                                         const struct account **account);
+/* May an event after number `applied` have made or renewed this credential? */
+bool directory_may_lag(const struct directory *directory, const struct credential_ref *ref,
+                       uint64_t applied);

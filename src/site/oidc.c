@@ -294,21 +294,6 @@ void oidc_begin(struct form_page *page, const struct oidc_wish *wish)
     ask(trip, run_begin, on_begun);
 }
 
-static void on_caught_up(void *owner, int status)
-{
-    struct form_page *page = owner;
-    const struct account *account;
-    struct directory directory = web_thread_directory(page->ctx->thread);
-    struct credential_ref ref = session_ref(&page->ctx->caller.cookie.session);
-    context_update(page->ctx);
-    if (directory_find(&directory, &ref, &account) != NULL) /* another node has renewed it */
-        form_page_redirect(page, page->back);
-    else if (status == 0 || status == ERR_BUSY)
-        oidc_begin(page, &(struct oidc_wish){.is_silent = true});
-    else
-        sign_in_show(page);
-}
-
 bool oidc_renew(struct form_page *page)
 {
     const struct account *account;
@@ -322,7 +307,7 @@ bool oidc_renew(struct form_page *page)
     } else if (tried_s + TOGETHER_S < now_s) {
         return false;
     }
-    web_thread_barrier(page->ctx->thread, on_caught_up, page);
+    oidc_begin(page, &(struct oidc_wish){.is_silent = true});
     return true;
 }
 

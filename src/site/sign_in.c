@@ -280,23 +280,6 @@ static void post(struct form_page *page)
     }
 }
 
-static void on_barrier(void *owner, int status)
-{
-    struct form_page *page = owner;
-    (void)status;
-    context_update(page->ctx);
-    sign_in_show(page);
-}
-
-static void get_link(struct form_page *page)
-{
-    struct credential_ref ref;
-    if (credential_token_read(&ref, page->link) && ref.number > page->ctx->thread->applied)
-        web_thread_barrier(page->ctx->thread, on_barrier, page); /* made at another node just now */
-    else
-        sign_in_show(page);
-}
-
 /* Somebody whom the proxy names needs no form, unless they ask for it with ?password. */
 static void get_sign_in(struct form_page *page)
 {
@@ -335,12 +318,17 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
     struct credential_ref ref;
     const struct account *account;
     struct directory directory = web_thread_directory(ctx->thread);
-    struct form_page *page = form_page_new(ctx, request, sign_in_show);
-    if (page == NULL) return;
     struct slice link = ctx->match.values[0];
     /* Punctuation may have been copied with it. */
     if (link.len > CREDENTIAL_TOKEN_LEN) link.len = CREDENTIAL_TOKEN_LEN;
-    if (credential_token_read(&ref, link)) page->link = arena_keep(&page->arena, link);
+    bool has_link = credential_token_read(&ref, link);
+    if (has_link && !ctx->has_waited && directory_may_lag(&directory, &ref, ctx->thread->applied)) {
+        ctx->api->wait_for_events(ctx, request);
+        return;
+    }
+    struct form_page *page = form_page_new(ctx, request, sign_in_show);
+    if (page == NULL) return;
+    if (has_link) page->link = arena_keep(&page->arena, link);
     if (ctx->route == ROUTE_JOIN || link_find_claim(&directory, page->link, &account) != NULL)
         page->back = first_room(page);
     if (ctx->method == HTTP_METHOD_POST)
@@ -348,5 +336,5 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
     else if (ctx->route == ROUTE_SIGN_IN_PAGE)
         get_sign_in(page);
     else
-        get_link(page);
+        sign_in_show(page);
 }

@@ -21,7 +21,7 @@ export class Relay {
 
   #pass(caller) {
     const node = net.connect({ port: this.to, host: '127.0.0.1', noDelay: true });
-    const link = { passed: 0, harm: null };
+    const link = { passed: 0, harm: null, caller };
     this.links.add(link);
     for (const [one, other] of [[caller, node], [node, caller]]) {
       one.on('error', () => {});
@@ -45,6 +45,12 @@ export class Relay {
     }
     await until('the harmed links end', () => harmed.size >= least && [...harmed].every(link => !this.links.has(link)));
     for (const link of links) link.harm = null;
+  }
+
+  /* Delays what callers send on the open links, until the returned function is called. */
+  hold() {
+    const callers = [...this.links].map(link => link.caller.pause());
+    return () => callers.forEach(caller => caller.resume());
   }
 
   close() { this.server.close(); }

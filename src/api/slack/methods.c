@@ -70,7 +70,7 @@ static bool is_ready(const struct request_context *ctx)
 {
     const struct overview *overview = ctx->thread->overview;
     if (overview == NULL || overview->door != OVERVIEW_OPEN) return false;
-    return ctx->caller.has_token || ctx->thread->report->cluster.is_ready;
+    return ctx->caller.has_token || (ctx->thread->report->cluster.is_ready && !ctx->is_outdated);
 }
 
 static void run(struct slack_call *call, const struct method *method)
@@ -92,11 +92,11 @@ void handle_slack(struct request_context *ctx, const struct http_request *reques
     if (method != NULL) call->method = method->name;
     if (method == NULL) {
         call_fail(call, "unknown_method", "Live Tea has only some of Slack's methods.");
+    } else if (!is_ready(ctx)) {
+        call_fail(call, "service_unavailable", "This node is catching up. Try again.");
     } else if (request->is_too_large) {
         call_fail(call, "msg_too_long",
                   "A body has at most 1 MiB, or 64 KiB without a valid token in its header.");
-    } else if (!is_ready(ctx)) {
-        call_fail(call, "service_unavailable", "This node is catching up. Try again.");
     } else if (method->need != NO_TOKEN && !ctx->caller.has_token) {
         call_fail(call, token.len > 0 ? "invalid_auth" : "not_authed",
                   "This needs a bot's token, as a Bearer header or in a form's field 'token'.");
