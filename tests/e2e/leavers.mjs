@@ -22,8 +22,8 @@ describe('an administrator from the provider', { skip }, () => {
   const inGroups = groups => { team.provider.faults = { claims: all => ({ ...all, groups }) }; };
   const linkOf = async (...question) => new URL((await must(team.node, ...question)).url).pathname;
   const open = link => new Visitor(team).send(team.url + link);
-  const tokenOf = async one =>
-    /id="secret"[^>]* value="([^"]+)"/.exec((await one.submit('/-/settings', { do: 'token' })).text)[1];
+  const tokenOf = async one => /id="secret"[^>]* value="([^"]+)"/
+    .exec((await one.submit('/-/settings', { do: 'token' })).text)[1];
   let boss, message, links;
 
   async function enter(login, role = 'admin') {
@@ -48,7 +48,8 @@ describe('an administrator from the provider', { skip }, () => {
     const one = new Visitor(team);
     await one.submit('/-/sign-in?password', { do: 'sign-in', login: 'late', password });
     const token = await tokenOf(one);
-    await one.comeBack('late', one.submit('/-/settings', { do: 'link', password, end_token: 'true' }));
+    await one.comeBack('late',
+      one.submit('/-/settings', { do: 'link', password, end_token: 'true' }));
     assert.equal((await one.send(`${team.url}/api/rooms`)).status, 200);
     assert.equal((await ask(team.node, 'GET /api/me', token)).status, 401);
   });
@@ -88,7 +89,8 @@ describe('an administrator from the provider', { skip }, () => {
       ['POST /api/accounts/kari/role', { role: 'admin' }], ['GET /api/audit'],
       [`DELETE /api/rooms/lobby/messages/${message.number}`],
       ['DELETE /api/rooms/lobby/members/kari'], ['PATCH /api/rooms/lobby', { name: 'gone' }],
-      ['PATCH /api/rooms/lobby', { archived: true }], ['PATCH /api/rooms/lobby', { default: false }],
+      ['PATCH /api/rooms/lobby', { archived: true }],
+      ['PATCH /api/rooms/lobby', { default: false }],
     ]) {
       const { status, text } = await ask(team.node, what, boss, body);
       assert.equal(status, 403, what);
@@ -108,7 +110,7 @@ describe('an administrator from the provider', { skip }, () => {
     await must(team.node, 'GET /api/audit', boss);
   });
 
-  test('keeps both for seven days under another rule, while the operator\'s links go on', async () => {
+  test('keeps both for seven days under another rule', async () => {
     await team.accounts('require', 'any', '--yes');
     await later('+6d');
     const guest = new Guest(team.node), operators = await team.invite();

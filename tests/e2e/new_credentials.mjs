@@ -40,7 +40,8 @@ const requestsOf = token => [
 test('a node that lags takes the first requests of a new bot', limit, async () => {
   const leader = await cluster.leader(), [node] = await cluster.followers();
   const release = relays[cluster.nodes.indexOf(node)].hold();
-  const { token } = await must(leader, 'POST /api/bots', cluster.token(), { name: 'a', read: true });
+  const { token } = await must(leader, 'POST /api/bots', cluster.token(),
+    { name: 'a', read: true });
   const answers = Promise.all(requestsOf(token).map(question => ask(node, ...question)));
   await pause(100); // a chance to refuse them
   release();
@@ -59,7 +60,7 @@ test('a revoked token is still refused for good', limit, async () => {
   }
 });
 
-test('a node that is cut off answers 503 to each token and link that it may lack', limit, async () => {
+test('a cut-off node answers 503 to each token and link that it may lack', limit, async () => {
   const node = cluster.nodes[2], headers = { 'x-remote-user': 'proxied' };
   await node.stop();
   await cluster.leader();

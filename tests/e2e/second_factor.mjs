@@ -237,7 +237,8 @@ test('under "provider", links offer no password, but the operator gets a person 
   await setRule('provider');
   assert.equal((await admin.open('/-/admin')).path, '/-/admin');
   const [again] = /\/-\/reset\/[\w-]+/.exec((await admin.post({ do: 'reset', login: 'eva' })).html);
-  for (const [link, form] of [[(await operate(cluster, 'POST /api/invitations')).url, 'join'], [again, 'reset']]) {
+  const invitation = await operate(cluster, 'POST /api/invitations');
+  for (const [link, form] of [[invitation.url, 'join'], [again, 'reset']]) {
     assert.match((await guest.open(link)).html, /id="outside-form"/);
     assert.equal(input(guest, 'new_password'), undefined);
     await guest.post({ do: form, login: 'nobody', new_password: password });
@@ -246,8 +247,9 @@ test('under "provider", links offer no password, but the operator gets a person 
   assert.ok(!(await operate(cluster, 'GET /api/accounts')).accounts.some(({ login }) => login === 'nobody'));
 });
 
-test('setting up a factor offers to revoke the token that was made without one', limit, async () => {
-  for (const [login, choice, status] of [['ends', { end_token: 'true' }, 401], ['keeps', {}, 200]]) {
+test('setting up a factor offers to revoke the earlier token', limit, async () => {
+  const cases = [['ends', { end_token: 'true' }, 401], ['keeps', {}, 200]];
+  for (const [login, choice, status] of cases) {
     const { token } = await must(node, 'POST /api/me/token', await addPerson(cluster, login));
     const guest = await new Guest(node).signIn(login);
     const isChecked = () => /name="end_token"[^>]* checked/.test(guest.page.html);
