@@ -1,9 +1,13 @@
 #include "site/form_page.h"
 
+#include <inttypes.h>
+
 #include "auth/password.h"
 #include "base/clock.h"
+#include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "node/worker/submit.h"
 #include "pages/route.h"
 #include "pages/when.h"
 
@@ -117,6 +121,47 @@ void form_page_fail(struct form_page *page, int status, const char *message)
 
 /* ---- tasks ---- */
 
+static void finish_entering(struct form_page *page)
+{
+    if (page->link_proof != 0)
+        oidc_begin(page, &(struct oidc_wish){.proof = page->link_proof});
+    else
+        form_page_redirect(page, page->back);
+}
+
+static void on_replaced(void *owner, const struct command *command, const struct outcome *outcome)
+{
+    struct form_page *page = owner;
+    (void)command;
+    if (outcome_may_pass(outcome))
+        log_warn("a session that a sign-in replaced may not have ended", "error=%s", outcome->code);
+    context_update(page->ctx);
+    finish_entering(page);
+}
+
+/* Ends the session of the browser's old cookie, which may be lapsed or another person's. Returns
+ * false if it has none. */
+static bool end_replaced(struct form_page *page)
+{
+    struct web_thread *thread = page->ctx->thread;
+    struct directory directory = web_thread_directory(thread);
+    struct credential_ref ref = session_ref(&page->ctx->caller.cookie.session);
+    const struct account *account;
+    if (directory_find(&directory, &ref, &account) == NULL &&
+        directory_find_in(&directory, &ref, STANDING_LAPSED, &account) == NULL &&
+        directory_find_in(&directory, &ref, STANDING_SHORT, &account) == NULL)
+        return false;
+    struct principal principal = principal_of(account);
+    buf_printf(&page->text, "%" PRIu64, ref.number);
+    submit(thread, &principal, NULL,
+           &(struct submission){.command = {.kind = EVENT_CREDENTIAL_ENDED,
+                                            .account = account->id,
+                                            .text = form_page_keep(page)},
+                                .on_outcome = on_replaced,
+                                .owner = page});
+    return true;
+}
+
 static void enter(struct form_page *page)
 {
     struct request_context *ctx = page->ctx;
@@ -129,9 +174,9 @@ static void enter(struct form_page *page)
     cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(account->login),
                      config_is_secure(ctx->thread->config));
     if (page->task->action == &action_sign_in && task_field(page->task, "then_link").len > 0)
-        oidc_begin(page, &(struct oidc_wish){.proof = page->task->proof});
-    else
-        form_page_redirect(page, page->back);
+        page->link_proof = page->task->proof;
+    page->task = NULL; /* it is freed when this function returns */
+    if (!end_replaced(page)) finish_entering(page);
 }
 
 static void on_done(const struct task *task)

@@ -44,6 +44,7 @@ struct form_page {
     struct buf text;         /* the next of those; empty after form_page_keep */
     const struct form *form; /* that was posted, or NULL */
     struct form_view view;
+    uint64_t link_proof; /* after signing in, the provider is linked with this proof; 0 = not */
     int status;
     void (*show)(struct form_page *page); /* must end with form_page_respond, perhaps later */
     /* Called instead of `show` after a task has succeeded. Returns false to have it shown. */
