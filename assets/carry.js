@@ -9,6 +9,7 @@
  * @property {string} person   prefix of its owner's keys in the store
  * @property {string} [name]   its owner is a visitor, who has another id on each host
  * @property {string} [from]   path of the page that Back must lead to
+ * @property {Record<string, string>} [form]  fields to post to the page that is opened
  * @property {Record<string, string>} items  by their keys, without that prefix
  */
 
@@ -64,16 +65,21 @@ export function unpack(store, person, items) {
   }
 }
 
-/** Posts a form to /session at another node.
+/** @param {string} tag @param {object} values */
+export const make = (tag, values) => Object.assign(document.createElement(tag), values);
+
+/** The page's referrer policy would hide its origin, and then another node refuses its forms. */
+export function revealOrigin() {
+  document.head.append(make("meta", { name: "referrer", content: "origin" }));
+}
+
+/** Posts a form to a node.
  * @param {string} node @param {Record<string, string>} fields */
-export function post(node, fields) {
-  /** @param {string} tag @param {object} values */
-  const make = (tag, values) => Object.assign(document.createElement(tag), values);
-  const form = make("form", { action: `${node}/session`, method: "post" });
+export function post(node, fields, path = "/session") {
+  const form = make("form", { action: node + path, method: "post" });
   for (const [name, value] of Object.entries(fields)) {
     form.append(make("input", { type: "hidden", name, value }));
   }
-  // The page's referrer policy would hide its origin, and then the node refuses the request.
-  document.head.append(make("meta", { name: "referrer", content: "origin" }));
+  revealOrigin();
   /** @type {HTMLFormElement} */ (document.body.appendChild(form)).submit();
 }

@@ -70,7 +70,7 @@ function addPlace(place) {
     if (!text || (command && !confirm(`${commandWarning(command)} Send it?`))) return;
     store.removeItem(key);
     if (reply) store.removeItem(aboutKey);
-    outbox.add(room, text, { kind: reply?.kind, about: reply?.number, thread });
+    outbox.add(room, text, { kind: reply?.kind, about: reply?.number, thread, isOffline: true });
   };
   document.querySelector("main")?.append(make("section", {}, make("h2", {}, title), list, form));
   /** @param {string} text @param {string} state */

@@ -20,6 +20,7 @@
  * @property {number} [panel]   a change was made in this thread; only the page uses it
  * @property {boolean} [isTried] it was sent at least once, so the server may have it
  * @property {boolean} [isCarried] a copy has gone to another node's origin (carry.js)
+ * @property {boolean} [isOffline] it comes from the offline page, so a sign-in holds it back
  * @property {string} [edit]    its new text, sent as an edit once its number is known
  * @property {string} [refused] the reason, if the server refused it for good
  * @property {Part[]} [parts]   its files and their previews
@@ -95,7 +96,7 @@ export class Outbox {
 
   /** The payload for the server. @param {Message} message @returns {Message} */
   static payload(message) {
-    const own = { edit: undefined, isTried: undefined, isCarried: undefined };
+    const own = { edit: undefined, isTried: undefined, isCarried: undefined, isOffline: undefined };
     return { ...message, ...own, parts: undefined, round: undefined };
   }
 

@@ -54,6 +54,14 @@ function redirectWithoutFragment(live) {
   };
 }
 
+/** The client would put a parameter into the socket's URL too, which proxies log.
+ * @param {Socket} socket @param {() => object} more  further members for each join's payload */
+export function addToJoins(socket, more) {
+  const push = socket.push.bind(socket);
+  socket.push = (/** @type {any} */ frame) => push(frame.event !== "phx_join" ? frame :
+    { ...frame, payload: { ...frame.payload, ...more() } });
+}
+
 /** Call this once, before the client connects. @param {LiveSocket} live */
 export function overrideClients(live) {
   decodeGzip(live.socket);

@@ -1,36 +1,48 @@
-// Loads pages from the node that serves this one, with the session and the drafts. Also stores
+// Loads pages from the node that serves this one, with the drafts. Also stores
 // what the offline page needs (offline.js).
 import { csrf, hooks, live, outbox, person, store } from "./app.js";
 import { pack, post, unpack, VISITOR_PARCEL } from "./carry.js";
 import { findReady, hasPages, nodes, pageAt } from "./connection.js";
 import { Links } from "./links.js";
 import { hasPendingLink } from "./overrides.js";
+import { resume } from "./setup_session.js";
+/** @import { Parcel } from "./carry.js" */
 /** @import { Known } from "./offline.js" */
 
 const PROBE_MS = 4000;
+const HOME_MS = 1500; // a click waits this long for the node that the page came from
 
 const visitorName = () => document.querySelector(".foot .me[href='/'] .name")?.textContent ?? "";
-/** The browser may have no cookie for another host, so a form to it needs the page's token. */
+/** The browser may have no cookie for another host, so a visitor's form needs these. */
 const tokens = () => ({
   _csrf_token: csrf,
+  resume: resume.token,
   session: document.getElementById("lt")?.dataset.phxSession ?? "",
 });
 
 /** A node of release 0.3.0 ignores drafts. It does not answer this probe, so they stay here too.
  * @param {string} node @param {Record<string, string>} fields
- * @param {{name?: string, from?: string}} [label] */
-async function leaveFor(node, fields, label) {
+ * @param {Partial<Parcel>} [label] */
+export async function leaveFor(node, fields, label) {
   const hasDrafts = store.keys(`${person} draft `).length > 0;
   const isSure = hasDrafts && !!await findReady([node], PROBE_MS, true);
   post(node, { ...fields, drafts: pack(store, { person, ...label }, isSure) });
 }
 
+/** Is the node back that the page came from? The browser has its cookie and its drafts there. */
+export const isHomeReady = () => findReady([location.origin], HOME_MS);
+
 /** @param {string} node @param {string} back */
-function load(node, back) {
+export async function load(node, back) {
   const isAccount = document.querySelector("[href$='/-/settings']"), name = visitorName();
   const from = location.pathname + location.search;
-  if (node === location.origin) location.assign(node + back);
-  else leaveFor(node, { ...isAccount && tokens(), back }, { name, from });
+  const needsSignIn = isAccount && new URL(node).hostname !== location.hostname;
+  if (node === location.origin || (needsSignIn && live.isConnected() && await isHomeReady())) {
+    location.assign(location.origin + back);
+  } else {
+    // A node of release 0.3.0 refuses this form without the tokens.
+    leaveFor(node, { ...isAccount && tokens(), back }, { name, from });
+  }
 }
 
 // The client loads a page anew when a node refuses its join, as after a removal from the room.
@@ -85,6 +97,7 @@ hooks.start.unshift(() => {
 /** Keeps the names of the open room, of one that waits for a connection, and of those with drafts
  * or unsent messages. */
 export function remember() {
+  if (resume.isRefused) return;
   const key = `${person} offline`, form = document.querySelector("#compose-form");
   /** @type {Known} */
   const known = { rooms: {}, ...JSON.parse(store.getItem(key) ?? "{}"), name: visitorName() };
@@ -93,9 +106,11 @@ export function remember() {
   if (form) known.room = form.getAttribute("action") ?? "";
   if (form) known.rooms[known.room] = title?.textContent?.replace(/^# /, "") ?? "";
   const next = `/${links.wish?.path.split("/")[1]}`;
-  const nextName = document.getElementById(next)?.querySelector(".name")?.textContent;
-  if (nextName) known.rooms[next] = nextName;
   const wanted = [known.room, next, ...drafts, ...outbox.messages.map(({ room }) => room)];
+  for (const room of wanted) {
+    const name = document.getElementById(room)?.querySelector(".name")?.textContent;
+    if (name) known.rooms[room] ??= name;
+  }
   for (const room in known.rooms) if (!wanted.includes(room)) delete known.rooms[room];
   store.setItem(key, JSON.stringify(known));
 }

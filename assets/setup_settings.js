@@ -13,9 +13,18 @@ install();
 // Every session ends on the page for signing in, so the number on the app's icon ends there, too.
 if (location.pathname === "/-/sign-in") navigator.setAppBadge?.(0).catch(() => {});
 // Drafts wait for their author's next session, but the offline page must not show them to others.
+// The cookie of an ended session still gives its csrf token, so the token alone proves nothing.
 const here = document.querySelector("[name=_csrf_token]")?.getAttribute("value")?.slice(0, 22);
-for (const key of here ? store.keys("livetea ") : []) {
-  if (key.endsWith(" offline") && key !== `livetea ${here} offline`) store.removeItem(key);
+const isSignedOut = document.querySelector(".door .brand, .door .sign-out") &&
+  !document.getElementById("signed-in");
+for (const key of here || isSignedOut ? store.keys("livetea ") : []) {
+  if (!isSignedOut && key.startsWith(`livetea ${here} `)) continue;
+  const kind = key.split(" ")[2];
+  if (kind === "offline") store.removeItem(key);
+  // The offline page cannot know that a session has ended, so anybody may have written there.
+  const message = kind === "message" && JSON.parse(store.getItem(key) ?? "{}");
+  const refused = "Held back: this was written on the offline page, before you signed in.";
+  if (message.isOffline) store.setItem(key, JSON.stringify({ ...message, refused }));
 }
 const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
 
@@ -26,11 +35,19 @@ addEventListener("submit", async event => {
   const form = /** @type {HTMLFormElement} */ (event.target);
   // The page around the settings would wait for a connection, and its client would then close it.
   if (form.closest("#form-page")) event.stopImmediatePropagation();
-  if (!form.matches(".sign-out") || event.defaultPrevented || !device.record) return;
+  if (event.defaultPrevented) return;
+  // A page that has moved to another node takes the form there (setup_forms.js).
+  const isTaken = () => !dispatchEvent(
+    new CustomEvent("livetea:form", { cancelable: true, detail: event }));
+  if (!form.matches(".sign-out") || !device.record) {
+    if (form.closest("#form-page") && isTaken()) event.preventDefault();
+    return;
+  }
   event.preventDefault();
   const { name, value } = /** @type {HTMLButtonElement} */ (event.submitter);
   const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
   await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
+  if (isTaken()) return;
   form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   form.submit();
 }, true);

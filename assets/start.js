@@ -6,6 +6,7 @@ import { keepOpen } from "./old_browsers.js";
 import "./copy.js";
 import "./times.js";
 import { ask, cluster, clusterKeys, hooks, live, outbox, person, run, say, wake } from "./app.js";
+import "./setup_session.js";
 import "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
 import "./setup_messages.js";
@@ -16,6 +17,7 @@ import "./setup_removed.js";
 import "./setup_choosers.js";
 import "./setup_people.js";
 import "./setup_files.js";
+import "./setup_forms.js";
 import "./setup_installed.js";
 import "./setup_push.js";
 

@@ -7,9 +7,9 @@
 
 enum { TOKEN_VERSION = 1, ID_SIZE = 16, FUTURE_MAX_S = 24 * 3600 };
 
-static const char *const kinds[TOKEN_KINDS] = {"livetea cookie", "livetea session",
-                                               "livetea csrf",   "livetea ticket",
-                                               "livetea upload", "livetea file reader"};
+static const char *const kinds[TOKEN_KINDS] = {
+    "livetea cookie", "livetea session", "livetea csrf",       "livetea resume",
+    "livetea ticket", "livetea upload",  "livetea file reader"};
 
 /* The session and csrf ids of logins begin with this. It is so long that no random id ever does. */
 static const uint8_t login_mark[8] = {'a', ' ', 'l', 'o', 'g', 'i', 'n', ':'};
@@ -108,20 +108,33 @@ void token_add(struct buf *out, enum token_kind kind, const struct token_keys *k
     crypto_add_base64url(out, bytes.at, bytes.len);
 }
 
+static void add_payload(struct buf *out, enum token_kind kind, const struct session *session)
+{
+    buf_append(out, session->id, sizeof session->id);
+    wire_put_u64(out, (uint64_t)session->issued_s);
+    wire_put_text(out, session->number == 0 ? session_name(session) : slice_of(""));
+    wire_put_text(out, slice_make(session->node, kind == TOKEN_COOKIE ? 0 : session->node_len));
+    if (session->number != 0) {
+        buf_append(out, &session->principal.id, ID_SIZE);
+        wire_put_u64(out, session->number);
+    }
+}
+
 static void add_session(struct buf *out, enum token_kind kind, const struct token_keys *keys,
                         const struct session *session)
 {
     LOCAL_BUF(payload, TOKEN_MAX);
-    buf_append(&payload, session->id, sizeof session->id);
-    wire_put_u64(&payload, (uint64_t)session->issued_s);
-    wire_put_text(&payload, session->number == 0 ? session_name(session) : slice_of(""));
-    wire_put_text(&payload,
-                  slice_make(session->node, kind == TOKEN_SESSION ? session->node_len : 0));
-    if (session->number != 0) {
-        buf_append(&payload, &session->principal.id, ID_SIZE);
-        wire_put_u64(&payload, session->number);
-    }
+    add_payload(&payload, kind, session);
     token_add(out, kind, keys, buf_slice(&payload));
+}
+
+void token_add_resume(struct buf *out, const struct token_keys *keys, const struct session *session,
+                      int64_t now_s)
+{
+    LOCAL_BUF(payload, TOKEN_MAX);
+    wire_put_u64(&payload, (uint64_t)now_s);
+    add_payload(&payload, TOKEN_RESUME, session);
+    token_add(out, TOKEN_RESUME, keys, buf_slice(&payload));
 }
 
 void token_add_cookie(struct buf *out, const struct token_keys *keys, const struct session *session)
@@ -223,6 +236,18 @@ bool token_read_session(struct session *session, const struct token_keys *keys, 
                         int64_t now_s)
 {
     return read_signed_session(session, TOKEN_SESSION, keys, token, now_s, TOKEN_AGE_MAX_S);
+}
+
+bool token_read_resume(struct session *session, const struct token_keys *keys, struct slice token,
+                       int64_t now_s)
+{
+    struct slice payload;
+    LOCAL_BUF(bytes, TOKEN_MAX);
+    if (!token_open(&bytes, &payload, TOKEN_RESUME, keys, token)) return false;
+    struct wire wire = wire_of(payload);
+    int64_t renewed_s = (int64_t)wire_get_u64(&wire);
+    return renewed_s >= now_s - RESUME_TOKEN_S && renewed_s <= now_s + FUTURE_MAX_S &&
+           read_payload(session, wire.rest);
 }
 
 bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct slice token)

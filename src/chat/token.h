@@ -1,8 +1,10 @@
 /* Signed tokens that tell every node who uses a page.
  *
- *   cookie   keeps the session between page loads; the WebSocket ignores it
+ *   cookie   keeps the session between page loads
  *   session  data-phx-session, sent with each join: the session, the node that rendered the page,
- *            and when
+ *            and when. A saved page has it, so without the cookie it lasts only PAGE_TOKEN_S
+ *   resume   replaces both in a join at another host. A page gets it over its socket, and keeps
+ *            it only in its script's memory
  *   csrf     in a meta element and each form, sent with the WebSocket's upgrade and with forms: the
  *            browser's csrf id
  *
@@ -12,10 +14,11 @@
  *   cookie, session   version u8 = 1 | session id 16, random | issued u64, s since 1970
  *                     | name text | node text, empty in a cookie
  *                     | for an account: its id 16, the session's number u64 | code 32
+ *   resume            version u8 = 1 | renewed u64, s since 1970 | the rest of a session token
  *   csrf              version u8 = 1 | csrf id 16 | code 32
  *
  * The code is an HMAC-SHA-256 over everything before it. Its key is HMAC-SHA-256(secret, "livetea
- * cookie", "livetea session" or "livetea csrf"), so one kind cannot be used as another. Two secrets
+ * cookie", "livetea session" and so on), so one kind cannot be used as another. Two secrets
  * can be valid; the first one signs. The csrf id is derived from the session id, so every node can
  * check that a form belongs to its cookie, and a join to its WebSocket. Pure.
  *
@@ -35,6 +38,12 @@
 #include "chat/credentials.h"
 #include "chat/permissions.h"
 
+enum {
+    PAGE_TOKEN_S = 15 * 60,
+    /* A page renews it each minute, and a browser may delay that by another one. */
+    RESUME_TOKEN_S = PAGE_TOKEN_S + 2 * 60
+};
+
 struct session {                /* a browser and its user */
     uint8_t id[16];             /* random; a visitor keeps it, a login gets one for each page */
     uint8_t csrf[16];           /* derived from session, or from a login's name */
@@ -49,6 +58,7 @@ enum token_kind {
     TOKEN_COOKIE,
     TOKEN_SESSION,
     TOKEN_CSRF,
+    TOKEN_RESUME,
     TOKEN_TICKET, /* this and the next two: file_tokens.h */
     TOKEN_UPLOAD,
     TOKEN_READER,
@@ -95,6 +105,12 @@ bool token_read_cookie(struct session *session, const struct token_keys *keys, s
 bool token_read_session(struct session *session, const struct token_keys *keys, struct slice token,
                         int64_t now_s);
 bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct slice token);
+
+void token_add_resume(struct buf *out, const struct token_keys *keys, const struct session *session,
+                      int64_t now_s);
+/* The token is valid for RESUME_TOKEN_S, however old its page is. */
+bool token_read_resume(struct session *session, const struct token_keys *keys, struct slice token,
+                       int64_t now_s);
 
 /* ---- for other kinds ---- */
 

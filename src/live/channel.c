@@ -142,7 +142,7 @@ static bool identify(struct channel *channel, const struct request *request)
     const struct live_app *app = channel->host->app;
     struct slice token = json_text(request->payload, "session");
     if (app->identify == NULL || is_proven(channel, token)) return true;
-    if (!app->identify(channel, token)) return false;
+    if (!app->identify(channel, request->payload)) return false;
     channel->token = mem_string(token.at, token.len);
     return true;
 }

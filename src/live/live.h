@@ -40,8 +40,8 @@ struct live_app { /* only `find` is required */
     /* Finds the page for a path such as "/page?x". Sets `to` for LIVE_ELSEWHERE. Pure. */
     enum live_find (*find)(const struct channel *channel, struct slice path,
                            struct live_target *target, struct buf *to);
-    /* May the bearer of this session token join? Then sets channel->session. */
-    bool (*identify)(struct channel *channel, struct slice token);
+    /* May the sender of this payload join? Then sets channel->session. */
+    bool (*identify)(struct channel *channel, const struct json *join);
     /* Reads the application's own `params` of a join into live->reader. */
     void (*read_params)(struct live *live, const struct json *params);
     /* Handles the events whose row has an action. */

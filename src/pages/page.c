@@ -1,5 +1,10 @@
 #include "pages/page.h"
 
+#include "actions/actions.h"
+#include "chat/room.h"
+#include "pages/lists.h"
+#include "pages/socket.h"
+
 void send_message(struct live_event *event, const struct command *command,
                   const struct json *uploads)
 {
@@ -10,6 +15,15 @@ void send_message(struct live_event *event, const struct command *command,
 void page_act(struct live_event *event, const struct deed *deed)
 {
     const struct page_host *host = page_host(event->channel->host);
+    /* A new member's access would outlast the page's token. Loading the page checks the cookie. */
+    if (deed->action == &action_add_members && room_is_private(deed->room) &&
+        page_socket_of(event->channel)->is_provisional) {
+        LOCAL_BUF(path, HTTP_LINE_MAX);
+        side_add_path(&path, deed->room);
+        buf_add(&path, slice_of("/members"));
+        live_redirect(event->live, buf_slice(&path));
+        return;
+    }
     host->act(host->owner, live_defer(event), deed);
 }
 

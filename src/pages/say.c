@@ -193,6 +193,37 @@ static void on_direct(struct live_event *event)
         page_act_on(event, &action_open_direct, slice_of(""), other);
 }
 
+/* The forms of the settings that a page may send without its cookie. None gives any access. */
+static const struct {
+    const char *name; /* the field "do" */
+    const struct action *action;
+} forms[] = {
+    {"rename", &action_rename},
+    {"status", &action_set_status},
+    {"picture", &action_set_picture},
+    {"drop-picture", &action_drop_picture},
+    {"notifications", &action_set_notifications},
+    {"end-session", &action_end_session},
+    {"end-token", &action_end_token},
+    {"change", &action_change_room},
+};
+
+/* {"fields":{"do":"change","name":"tea"},"room":"/lobby"} */
+static void on_form(struct live_event *event)
+{
+    struct page_route route;
+    LOCAL_PARAMS(params);
+    struct deed deed = {.room = slice_of(""), .params = &params};
+    if (user_of(event->channel) == NULL || page_socket_of(event->channel)->is_provisional) return;
+    params_read_json(&params, json_get(event->payload, "fields"));
+    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++)
+        if (slice_is(params_get(&params, "do"), forms[i].name)) deed.action = forms[i].action;
+    if (deed.action == NULL || !may_wait(event)) return;
+    if (read_room(&route, event->channel, json_get(event->payload, "room")))
+        deed.room = route_room(&route);
+    page_act(event, &deed);
+}
+
 /* {"numbers":[48214]} */
 static void on_quotes(struct live_event *event)
 {
@@ -210,13 +241,26 @@ static void on_quotes(struct live_event *event)
 
 /* ---- events that are answered at once ---- */
 
+static void on_resume_token(struct live_event *event)
+{
+    const struct live_host *host = event->channel->host;
+    LOCAL_BUF(token, TOKEN_MAX);
+    if (!page_socket_of(event->channel)->is_provisional)
+        token_add_resume(&token, &page_host(host)->keys, event->channel->session,
+                         host->wall_ms(host->owner) / 1000);
+    answer_text(event, "token", buf_slice(&token), NULL);
+}
+
+/* A provisional socket's token for files ends with that of its page. */
 static void on_file_token(struct live_event *event)
 {
     const struct live_host *host = event->channel->host;
+    const struct page_socket *socket = page_socket_of(event->channel);
+    int64_t from_ms =
+        socket->is_provisional ? 1000 * socket->session.issued_s : host->wall_ms(host->owner);
     LOCAL_BUF(response, REPLY_MAX);
     buf_add(&response, slice_of("{\"token\":\""));
-    reader_token_add(&response, &page_host(host)->keys, event->channel->session,
-                     host->wall_ms(host->owner));
+    reader_token_add(&response, &page_host(host)->keys, &socket->session, from_ms);
     buf_printf(&response, "\",\"seconds\":%d}", READER_TOKEN_S);
     live_answer(event, buf_slice(&response));
 }
@@ -340,6 +384,8 @@ static const struct page_event events[] = {
     {"say", .handle = on_say, .even_if_too_fast = true},
     {"upload", .handle = on_upload, .even_if_too_fast = true},
     {"direct", .handle = on_direct},
+    {"form", .handle = on_form, .even_if_too_fast = true},
+    {"resume_token", .handle = on_resume_token, .even_if_too_fast = true},
     {"file_token", .handle = on_file_token, .even_if_too_fast = true},
     {"source", .handle = on_source},
     {"quotes", .handle = on_quotes},

@@ -25,16 +25,24 @@ void page_socket_close(struct page_socket *socket)
     socket->kept = NULL;
 }
 
-static bool identify(struct channel *channel, struct slice token)
+static bool identify(struct channel *channel, const struct json *join)
 {
     const struct page_host *host = page_host(channel->host);
     struct page_socket *socket = page_socket_of(channel);
     struct session session;
     int64_t now_s = host->live.wall_ms(host->live.owner) / 1000;
     if (socket->is_of_other_cluster) return false;
-    if (!token_read_session(&session, &host->keys, token, now_s)) return false;
+    bool resumes = token_read_resume(&session, &host->keys, json_text(join, "resume"), now_s);
+    if (!resumes && !token_read_session(&session, &host->keys, json_text(join, "session"), now_s))
+        return false;
+    /* A proxy's login has no cookie: the upgrade has checked its header. */
+    bool is_proven = resumes || session_is_login(session.id) ||
+                     crypto_equal(session.id, socket->proven, sizeof session.id);
+    if (!is_proven && now_s - session.issued_s > PAGE_TOKEN_S) return false;
     if (!crypto_equal(session.csrf, socket->csrf, sizeof session.csrf)) return false;
     if (host->admit != NULL && !host->admit(host->owner, channel, &session)) return false;
+    socket->is_provisional = !is_proven && session.number != 0;
+    if (!socket->is_provisional) memcpy(socket->proven, session.id, sizeof session.id);
     socket->session = session;
     channel->session = &socket->session;
     return true;

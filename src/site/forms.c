@@ -22,8 +22,10 @@ static enum chat_rejection take_name(struct request_context *ctx, struct slice n
 }
 
 /* Ends a form for /session. If it has brought drafts from another node, a page stores them in the
- * browser and then opens `path` (assets/carry.js). */
-static void go_back(struct request_context *ctx, const struct params *params, struct slice path)
+ * browser and then opens `path` (assets/carry.js). `name` is one that the visitor must give again,
+ * or empty. */
+static void go_back(struct request_context *ctx, const struct params *params, struct slice path,
+                    struct slice name)
 {
     struct buf *html = &ctx->api->site->html;
     if (!params_has(params, "drafts")) {
@@ -33,6 +35,8 @@ static void go_back(struct request_context *ctx, const struct params *params, st
     buf_reset(html);
     buf_add(html, slice_of("<main class=\"page\"><a id=\"arrival\" href=\""));
     buf_add_html(html, path);
+    if (name.len > 0) buf_add(html, slice_of("\" data-name=\""));
+    buf_add_html(html, name);
     buf_add(html, slice_of("\" data-drafts=\""));
     buf_add_html(html, params_get(params, "drafts"));
     buf_add(html, slice_of("\">Opening the chat…</a></main>"));
@@ -60,7 +64,7 @@ static void post_session(struct request_context *ctx, const struct params *param
     buf_reset(&path);
     buf_add(&path, back);
     if (rejection != CHAT_ACCEPTED) buf_printf(&path, "?e=%s", chat_rejection_code(rejection));
-    go_back(ctx, params, buf_slice(&path));
+    go_back(ctx, params, buf_slice(&path), slice_of(""));
 }
 
 static void post_rooms(struct request_context *ctx, const struct params *params)
@@ -152,29 +156,21 @@ bool site_has_csrf(const struct request_context *ctx, const struct params *param
            crypto_equal(csrf, session->csrf, sizeof csrf);
 }
 
-/* With accounts, this form only brings a page's session to a node with another host name. The next
- * page checks whether the session is still valid. */
-static void post_handover(struct request_context *ctx, const struct params *params,
-                          const struct cookie *cookie)
-{
-    if (cookie->session.number != 0) site_add_cookie(ctx, cookie);
-    go_back(ctx, params, site_own_path(params_get(params, "back")));
-}
-
-/* Uses the session token of a page that moved here from a node with another host name, so that its
- * cookie is missing. This requires an Origin header, which is checked later: no other site can give
- * the reader a session. */
+/* Uses the tokens of a visitor's page that moved here from a node with another host name, so that
+ * its cookie is missing. This requires an Origin header, which is checked later: no other site can
+ * give the reader a session. An account gets its cookie only by signing in. */
 static void read_session(const struct request_context *ctx, const struct http_request *request,
                          const struct params *params, struct cookie *cookie)
 {
     struct session session;
-    struct slice token = params_get(params, "session");
-    if (token.len == 0 || http_header_get(request, "Origin").len == 0) return;
-    if (!token_read_session(&session, &ctx->thread->keys, token, clock_wall_ms() / 1000)) return;
-    if (accounts_enabled(ctx->thread->accounts)
-            ? session.number != 0
-            : session.principal.kind == PRINCIPAL_VISITOR &&
-                  cookie->session.principal.kind == PRINCIPAL_VISITOR)
+    const struct token_keys *keys = &ctx->thread->keys;
+    int64_t now_s = clock_wall_ms() / 1000;
+    if (http_header_get(request, "Origin").len == 0 || accounts_enabled(ctx->accounts)) return;
+    bool is_valid = token_read_resume(&session, keys, params_get(params, "resume"), now_s) ||
+                    (token_read_session(&session, keys, params_get(params, "session"), now_s) &&
+                     now_s - session.issued_s <= PAGE_TOKEN_S);
+    if (is_valid && session.principal.kind == PRINCIPAL_VISITOR &&
+        cookie->session.principal.kind == PRINCIPAL_VISITOR)
         cookie->session = session;
 }
 
@@ -213,15 +209,16 @@ void handle_form(struct request_context *ctx, const struct http_request *request
     bool is_ours =
         is_own_origin(ctx, request) && (!has_drafts || http_header_get(request, "Origin").len > 0);
     bool is_valid = is_ours && is_open && site_has_csrf(ctx, &params, &cookie.session);
+    /* With accounts, this form only leads to a page, which checks the cookie. */
+    bool only_leads = ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts);
 
     if (params.is_broken) {
         context_error(ctx, 400, "invalid_form", "The form is not encoded correctly.");
-    } else if (!is_valid && is_ours && has_drafts) {
-        go_back(ctx, &params, site_own_path(params_get(&params, "back")));
+    } else if (is_ours && (only_leads || (has_drafts && !is_valid))) {
+        go_back(ctx, &params, site_own_path(params_get(&params, "back")),
+                params_get(&params, "name"));
     } else if (!is_valid) {
         if (!site_is_closed(ctx, request)) reject_stale_form(ctx, request);
-    } else if (ctx->route == ROUTE_SESSION && accounts_enabled(ctx->accounts)) {
-        post_handover(ctx, &params, &cookie);
     } else if (ctx->route == ROUTE_SESSION && cookie.session.principal.kind == PRINCIPAL_PERSON) {
         site_reject_login(
             ctx, 403,

@@ -38,5 +38,9 @@ struct zone site_zone(const struct site *site, const struct http_request *reques
 int site_upgrade(const struct api *api, const struct conn *conn, const struct http_request *request,
                  uint8_t csrf[16]);
 
+/* Copies the session id of the request's cookie. Without a valid cookie, the id is random. */
+void site_read_session_id(const struct api *api, const struct http_request *request,
+                          uint8_t id[16]);
+
 /* Implements `find_account` of struct conn_handler, from the session's cookie. */
 bool site_find_account(void *api, const struct http_request *request, uint8_t id[16]);

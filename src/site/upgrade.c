@@ -1,5 +1,6 @@
 /* Upgrades from HTTP to a WebSocket. */
 #include "auth/cookie.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "node/worker/viewers.h"
 #include "site/site_internal.h"
@@ -49,6 +50,13 @@ bool site_find_account(void *api, const struct http_request *request, uint8_t id
         return false;
     memcpy(id, account->id.bytes, sizeof account->id.bytes);
     return true;
+}
+
+void site_read_session_id(const struct api *api, const struct http_request *request, uint8_t id[16])
+{
+    struct cookie cookie;
+    cookie_read(&cookie, &api->thread->keys, request, clock_wall_ms() / 1000);
+    memcpy(id, cookie.session.id, sizeof cookie.session.id);
 }
 
 int site_upgrade(const struct api *api, const struct conn *conn, const struct http_request *request,

@@ -44,10 +44,12 @@ test('an account and the strangers of an address each have a limit, and the log 
   const [node, kari, ola] = await start(context, ['--http-max-per-address', '5']);
   const open = page => connect(page, { cookie: page.cookie }), own = [];
   // Without a cookie, as after a move to another node, a page counts for its account once it joins.
-  for (let i = 0; i < 10; i++) own.push(await (i < 7 ? View.join(kari) : open(kari)));
+  const move = async () =>
+    View.join(kari, { socket: await Socket.open(node.url, { csrf: kari.csrf }) });
+  for (let i = 0; i < 10; i++) own.push(await (i < 7 ? move() : open(kari)));
   assert.deepEqual(own.filter(Number.isInteger), []);
   assert.equal(await open(kari), 429);
-  await assert.rejects(View.join(kari));
+  await assert.rejects(move());
   assert.match(node.log(), /too many pages of one account .*pages_max=10 setting=http.max_per_address/);
 
   for (let i = 0; i < 5; i++) await until('a stranger connects', () => Socket.open(node.url, { csrf: ola.csrf }));

@@ -291,12 +291,13 @@ describe('clicks', () => {
     await lose(tab);
     await must(two, `DELETE /api/rooms/${room}/members/kari`, ola);
     mend(two);
-    await reaches(tab, `${two.link.url}/${room}`);
-    assert.equal(await tab.page.locator('#password').count(), 0);
+    await reaches(tab, `${two.link.url}/-/sign-in`);
+    assert.equal(new URL(tab.page.url()).searchParams.get('back'), `/${room}`);
   });
 
-  test('after a move, Settings and the way back keep the session and the draft', limit, async () => {
+  test('after a move, Settings and the way back keep the draft', limit, async () => {
     const tab = await visit('/design', { base: plainUrl }), { page } = tab;
+    await tab.signIn(cluster, two.link.url, 'Kari');
     await tab.type('a draft "<b>" 茶');
     cut(one, three);
     await until('the page has moved', async () => await tab.server() === two.link.host);
@@ -403,7 +404,7 @@ for (const kind of ['chromium', 'firefox']) describe(`the offline page in ${kind
     await page.goto(`${one.link.url}/-/settings`);
     const field = page.locator('input[name=name]'), save = () => field.press('Enter', { noWaitAfter: true });
     await field.fill('Kari Moe');
-    cut(one);
+    cut(one, two, three);
     await save();
     await page.getByText('The server did not respond').waitFor();
     assert.equal(await field.inputValue(), 'Kari Moe');

@@ -113,7 +113,7 @@ test('a link to a message leads there after signing in', limit, async () => {
   await per.context.close();
 });
 
-test('a session outlives the leader, and a link to a node with another host name takes it along', limit, async () => {
+test('a session outlives the leader, but another host name needs a sign-in', limit, async () => {
   const leader = cluster.nodes.find(node => urlOf(node) === new URL(ola.page.url()).origin);
   await transferTo(cluster, leader);
   await ola.mark();
@@ -126,6 +126,7 @@ test('a session outlives the leader, and a link to a node with another host name
   await ola.assertSamePage();
 
   await ola.page.click('a.me');
+  await submit(ola, 'Sign in', { login: 'ola', password });
   await ola.page.getByRole('heading', { name: 'Settings' }).waitFor();
   assert.notEqual(new URL(ola.page.url()).origin, urlOf(leader));
   await start(leader).ready();
@@ -150,7 +151,7 @@ test('settings: the name, a token, the sessions and the password', limit, async 
   await ola.accessible();
   await submit(ola, 'Revoke it');
   await isDead(token);
-  await submit(ola, 'End');
+  await submit(ola, 'End', {}, ola.page.locator('li', { hasText: 'A program' }));
   await isDead(other);
 
   const third = await signIn(node, 'ola');

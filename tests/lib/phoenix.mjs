@@ -170,7 +170,10 @@ export class Socket {
 export class View {
   /* Joins the page's view, on a new socket unless one is given. */
   static async join(page, { socket, base = page.base, ...join } = {}) {
-    socket ??= await Socket.open(base, { csrf: page.csrf, origin: page.base, localAddress: page.localAddress });
+    // A browser sends its cookie to every port of the page's host, and to no other host.
+    const hasCookie = page.cookie && new URL(base).hostname === new URL(page.base).hostname;
+    socket ??= await Socket.open(base, { csrf: page.csrf, origin: page.base,
+      localAddress: page.localAddress, headers: hasCookie ? { cookie: page.cookie } : {} });
     const view = new View(page, socket);
     view.reply = await view.join(join);
     if (view.reply.status !== 'ok') throw new Error(`the join was refused: ${JSON.stringify(view.reply)}`);

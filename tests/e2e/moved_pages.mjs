@@ -1,0 +1,219 @@
+// Pages that have moved to another node: their session, their forms, and the offline page that
+// they leave behind. The first two nodes share a host name, and with it the browser's cookie.
+import assert from 'node:assert/strict';
+import { after, afterEach, before, describe, test } from 'node:test';
+import { Browser } from '../lib/browser.mjs';
+import { BrowserLink } from '../lib/browser_link.mjs';
+import { Cluster, freePorts } from '../lib/cluster.mjs';
+import { NodeClock } from '../lib/node_clock.mjs';
+import { addPerson, enable, Guest, must, password, tokenOf } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000), skip: NodeClock.skip };
+const clock = new NodeClock();
+let cluster, browser, home, near, far, deadPort, kari;
+
+/* Browsers reach only these nodes from now on. */
+function reach(...nodes) {
+  for (const node of cluster.nodes) {
+    node.link.node = nodes.includes(node) ? node : { httpPort: deadPort };
+    if (!nodes.includes(node)) node.link.restore();
+  }
+}
+
+/* Runs in a page, whose minutes must pass as fast as those of the nodes. */
+function shortenMinutes() {
+  const { setInterval } = window;
+  window.setInterval = (act, ms) => setInterval(act, ms === 60_000 ? 300 : ms);
+}
+
+async function visit(path) {
+  const tab = await browser.tab();
+  tab.expectsLoss().expected.push(/Failed to load resource|ServiceWorker|unauthorized live_red/);
+  await tab.page.addInitScript(shortenMinutes);
+  await tab.signIn(cluster, home.link.url, 'Kari');
+  await tab.open(home.link.url + path);
+  await until('the worker runs, and the page has joined', () => tab.page.evaluate(() =>
+    !!navigator.serviceWorker.controller && !!window.livetea.outbox.ask));
+  // The reply with the resume token comes before this one.
+  await tab.page.evaluate(() => new Promise(done => { window.liveSocket.socket.ping(done); }));
+  return tab;
+}
+
+async function move(tab, node) {
+  const since = Date.now();
+  reach(node);
+  await tab.backSince(since, 30_000);
+  return tab;
+}
+
+async function signIn(tab) {
+  await tab.page.fill('#login', 'kari');
+  await tab.page.fill('#password', password);
+  await press(tab, 'Sign in');
+  await tab.connected();
+}
+
+const press = (tab, name) => tab.page.getByRole('button', { name, exact: true }).click();
+const isSaved = tab => tab.page.locator('.said', { hasText: /saved/i }).waitFor();
+const me = () => cluster.level().then(() => must(far, 'GET /api/me', kari)).then(JSON.stringify);
+const hasDraft = (tab, text) => until('the draft is there', async () => await tab.text === text);
+const twinOf = async tab => new Guest(far, { cookie:
+  (await tab.context.cookies(home.link.url)).map(one => `${one.name}=${one.value}`).join('; ') });
+
+async function endSession(tab) {
+  const twin = await twinOf(tab);
+  await twin.open('/-/settings');
+  await twin.post({ do: 'end-session', id: 'current' });
+  await cluster.level();
+}
+
+async function openOffline({ page }) {
+  reach();
+  await page.goto(`${home.link.url}/lobby`);
+  await page.locator('#offline').waitFor();
+}
+
+describe('a page that has moved', () => {
+  before(async () => {
+    [deadPort] = await freePorts(1);
+    cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'], env: clock.env });
+    [home, near, far] = cluster.nodes;
+    for (const node of cluster.nodes) {
+      node.link = await BrowserLink.open(node, node === far ? 'far.localhost' : 'tea.localhost');
+      node.start(['--http-public-url', node.link.url]);
+    }
+    await cluster.ready();
+    for (const node of cluster.nodes)
+      await until('it has all URLs', async () => (await node.status()).members.every(m => m.http));
+    await enable(cluster, { empty: true });
+    cluster.people = { Kari: addPerson(cluster, 'kari', { name: 'Kari', role: 'admin' }) };
+    kari = await tokenOf(cluster, 'Kari');
+    browser = await Browser.start();
+  });
+  afterEach(async () => {
+    for (const tab of browser.tabs) await tab.context.close();
+    reach(home, near, far);
+  });
+  after(() => Promise.all([browser?.stop(), cluster?.down()]));
+
+  test("posts a room's plain form at its new node, and brings its draft", limit, async () => {
+    const tab = await visit('/lobby');
+    await tab.type('half');
+    await move(tab, near);
+    await press(tab, 'Invite everybody');
+    await tab.page.locator('#secret').waitFor();
+    await hasDraft(await tab.open(`${near.link.url}/lobby`), 'half');
+  });
+
+  for (const host of ['the same', 'another']) {
+    const target = () => host === 'another' ? far : near;
+
+    test(`saves its settings at ${host} host, and signs out`, limit, async () => {
+      const tab = await move(await visit('/-/settings'), target()), twin = await twinOf(tab);
+      await tab.page.fill('#status-text', `at ${host}`);
+      await press(tab, 'Set status');
+      await isSaved(tab);
+      assert.ok((await me()).includes(`at ${host}`));
+      await press(tab, 'Sign out');
+      await tab.page.locator('#sign-in-form').waitFor();
+      await cluster.level();
+      assert.equal((await twin.open('/')).path, '/-/sign-in');
+    });
+
+    test(`saves a picture at ${host} host`, limit, async () => {
+      const tab = await move(await visit('/-/settings'), target()), old = await me();
+      const buffer = await tab.page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 40 } });
+      await tab.page.setInputFiles('#picture-file', { name: 'a', mimeType: 'image/png', buffer });
+      await isSaved(tab);
+      assert.notEqual(await me(), old);
+    });
+  }
+
+  test('saves a name at another host, although that closes its socket', limit, async () => {
+    const tab = await move(await visit('/-/settings'), far);
+    await tab.page.fill('#name', 'Kari Moe');
+    await tab.page.press('#name', 'Enter');
+    await isSaved(tab);
+    assert.match(await me(), /Kari Moe/);
+  });
+
+  test('renames a room at another host, or says why not', limit, async () => {
+    await must(home, 'POST /api/rooms', kari, { name: 'plans' });
+    const tab = await move(await visit('/-/rooms/plans'), far);
+    await tab.page.fill('#name', 'lobby');
+    await press(tab, 'Rename');
+    await tab.page.locator('.said.bad').waitFor();
+    await tab.page.fill('#name', 'ideas');
+    await press(tab, 'Rename');
+    await isSaved(tab);
+    await tab.page.getByRole('link', { name: 'ideas' }).waitFor();
+  });
+
+  test('makes a token at another host only after a sign-in', limit, async () => {
+    const tab = await move(await visit('/-/settings'), far);
+    await press(tab, 'Make a token');
+    await tab.page.getByRole('heading', { name: 'Nothing was changed' }).waitFor();
+    await tab.page.getByRole('link', { name: 'Sign in' }).click();
+    await signIn(tab);
+    await press(tab, 'Make a token');
+    await tab.page.locator('#secret').waitFor();
+  });
+
+  test('needs no sign-in after an hour, and has no resume token in its HTML', limit, async () => {
+    const tab = await visit('/lobby');
+    clock.pass(60);
+    const next = tab.named('resume_token').length + 2;
+    const reply = await until('it is renewed', () => tab.reply(tab.named('resume_token')[next]));
+    await tab.mark();
+    await move(tab, far);
+    await tab.say('still here');
+    await tab.assertSamePage();
+    const kept = await tab.page.evaluate(() => JSON.stringify(
+      [document.documentElement.outerHTML, localStorage, sessionStorage, window.seen.sockets]));
+    assert.ok(!kept.includes(reply[4].response.token.slice(12, 50)));
+    reach(home, far);
+    await tab.page.locator('.foot .me').click();
+    await tab.page.locator('#status-text').waitFor();
+    assert.equal(tab.page.url(), `${home.link.url}/-/settings`);
+  });
+
+  test('needs a sign-in after a long sleep, and keeps its draft', limit, async () => {
+    const tab = await visit('/lobby');
+    reach();
+    await tab.page.locator('.lost').waitFor();
+    await tab.type('unsent\nhalf');
+    clock.pass(18);
+    reach(far);
+    await signIn(tab);
+    await tab.sees('unsent');
+    await hasDraft(tab, 'half');
+  });
+
+  for (const place of ['its own', 'another']) {
+    test(`shows nothing offline after its session ended at ${place} node`, limit, async () => {
+      const tab = await visit('/lobby');
+      await tab.type('secret');
+      if (place === 'another') await move(tab, far);
+      await endSession(tab);
+      await tab.page.waitForURL(/sign-in/);
+      await openOffline(tab);
+      assert.equal(await tab.page.locator('section').count(), 0);
+    });
+  }
+
+  test('does not send what was written offline after its session ended', limit, async () => {
+    const tab = await visit('/lobby'), { page } = tab;
+    await openOffline(tab);
+    await endSession(tab);
+    await page.locator('textarea').fill('from a stranger');
+    await press(tab, 'Send');
+    reach(home);
+    await page.waitForURL(/sign-in/);
+    assert.doesNotMatch(await page.evaluate(() => Object.keys(localStorage).join()), / offline/);
+    await signIn(tab);
+    await tab.say('from Kari');
+    assert.ok(!(await tab.texts()).includes('from a stranger'));
+    await page.getByText('Held back').waitFor();
+  });
+});
