@@ -188,6 +188,17 @@ static void add_payload(struct buf *out, const struct json *payload)
     buf_add_char(out, '}');
 }
 
+/* Tools pass on strangers' words in attachments, such as a comment on an issue. An attachment that
+ * replaces the tool's own text keeps that text's mentions. */
+static bool has_quoting_attachments(struct slack_text *text, const struct json *payload)
+{
+    struct slice links = slack_text_value(text, payload, "link_names");
+    struct slice words = json_text(payload, "text");
+    if (text->options.is_export || slice_is(links, "1") || slice_is(links, "true")) return false;
+    return !slice_contains(words, "@") ||
+           !is_repeated(text, json_get(payload, "attachments"), words);
+}
+
 void slack_add(struct buf *out, const struct json *payload, const struct slack_options *options)
 {
     const struct json *attachments = json_get(payload, "attachments");
@@ -198,6 +209,7 @@ void slack_add(struct buf *out, const struct json *payload, const struct slack_o
         add_attachment(&text, payload);
     else
         add_body(&text, payload);
+    text.is_quoting = has_quoting_attachments(&text, payload);
     for (size_t i = 0; i < json_count(attachments); i++)
         add_attachment(&text, json_at(attachments, i));
     slack_text_close(&text);

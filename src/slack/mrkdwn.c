@@ -256,7 +256,7 @@ static size_t take_quiet_name(const struct scan *scan)
 {
     struct slice rest = slice_skip(scan->rest, 1);
     size_t len = 0;
-    if (!has(scan, SLACK_QUIET) || follows_letter(scan)) return 0;
+    if (follows_letter(scan)) return 0;
     while (rest.len > 0) {
         uint32_t point = text_next(&rest);
         if (text_kind(point) >= TEXT_LETTER)
@@ -272,6 +272,25 @@ static size_t take_quiet_name(const struct scan *scan)
     buf_add(scan->text->out, slice_first(scan->rest, len));
     slack_text_style(scan->text, start, SLACK_CODE);
     return len;
+}
+
+/* The sign of a bare "@all" in a part that strangers may have written. A joiner after it ends the
+ * mention. Code would not: an unclosed "`" before it would turn that inside out. */
+static size_t take_quoted_everybody(const struct scan *scan)
+{
+    static const char *const names[] = {"all", "channel", "everyone", "here"};
+    struct slice name = scan->rest;
+    if (!scan->text->is_quoting || follows_letter(scan)) return 0;
+    if (!slice_take(&name, "@") && !slice_take(&name, "＠")) return 0;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        size_t len = strlen(names[i]);
+        if (!ascii_is(slice_first(name, len), names[i])) continue;
+        if (ascii_is_one_of(char_at(name, len), "-._")) len++;
+        if (text_is_alnum(char_at(name, len))) break; /* a login, such as "all-stars" */
+        buf_add(scan->text->out, slice_of("@" SLACK_JOINER));
+        return scan->rest.len - name.len;
+    }
+    return 0;
 }
 
 /* ---- marks ---- */
@@ -354,7 +373,8 @@ static size_t take_outside_code(const struct scan *scan)
     char c = scan->rest.at[0];
     switch (c) {
     case '`': return take_code(scan);
-    case '@': return take_quiet_name(scan);
+    case '@': return has(scan, SLACK_QUIET) ? take_quiet_name(scan) : take_quoted_everybody(scan);
+    case '\xef': return take_quoted_everybody(scan); /* the wide "＠" begins so */
     case '#': return take_heading(scan);
     case ':': return char_at(scan->rest, 1) == '/' ? take_address(scan) : take_emoji(scan);
     case '\n':
@@ -382,9 +402,9 @@ static size_t take(const struct scan *scan)
 void slack_mrkdwn_add(struct slack_text *text, struct slice words, unsigned syntax)
 {
     static const bool is_special[256] = {
-        ['\033'] = true, ['<'] = true,  ['&'] = true, ['>'] = true, ['`'] = true,
-        ['@'] = true,    ['#'] = true,  [':'] = true, ['*'] = true, ['~'] = true,
-        ['_'] = true,    ['\n'] = true, ['\r'] = true};
+        ['\033'] = true, ['<'] = true,  ['&'] = true,  ['>'] = true, ['`'] = true,
+        ['@'] = true,    ['#'] = true,  [':'] = true,  ['*'] = true, ['~'] = true,
+        ['_'] = true,    ['\n'] = true, ['\r'] = true, [0xef] = true};
     struct scan scan = {.text = text, .all = words, .rest = words, .syntax = syntax};
     /* Tools mention people here by their login. In an export, every mention is a reference. */
     if (text->options.is_export) scan.syntax |= SLACK_QUIET;

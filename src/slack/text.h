@@ -26,6 +26,7 @@ struct slack_text {
     struct buf moved;  /* the end of `out`, while it is rewritten */
     struct buf value;  /* memory of slack_text_value */
     bool is_imperfect; /* rich text had an element that it does not name or that is unknown */
+    bool is_quoting;   /* strangers may have written this part, so a bare @all mentions nobody */
 };
 
 /* `options` may be NULL. */

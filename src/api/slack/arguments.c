@@ -28,6 +28,7 @@ static const struct argument {
     {"latest", TEXT, NULL},
     {"length", TEXT, NULL},
     {"limit", TEXT, NULL},
+    {"link_names", FLAG, NULL},
     {"markdown_text", TEXT, NULL},
     {"message_ts", TEXT, NULL},
     {"mrkdwn", FLAG, NULL},
