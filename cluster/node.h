@@ -163,6 +163,7 @@ void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed);
 void node_set_checks(struct node *node, uint32_t failed_checks, uint64_t backup_lacks);
 /* As in struct member_settings. Copies both. */
 void node_set_settings(struct node *node, const char *problem, const char *values);
+void node_set_warnings(struct node *node, const struct member_warnings *warnings);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);
 

@@ -42,6 +42,7 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .files_mended = heartbeat->files.mended,
                                    .backup_lacks = heartbeat->backup_lacks,
                                    .settings = heartbeat->settings,
+                                   .warnings = heartbeat->warnings,
                                    .failed_checks = heartbeat->failed_checks,
                                    .pushes_sent = heartbeat->pushes_sent,
                                    .pushes_failed = heartbeat->pushes_failed,
@@ -108,6 +109,7 @@ static struct member_status show_neighbour(const struct node *node,
         member.is_disk_full = member.is_files_full = member.is_copy = false;
         member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
         member.failed_checks = 0;
+        member.warnings = (struct member_warnings){.settings = ""};
         member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
     }
     return member;

@@ -41,6 +41,15 @@ enum member_state {
 
 enum figure_unit { FIGURE_COUNT, FIGURE_BYTES, FIGURE_DURATION /* ms; seconds in /status */ };
 
+enum { WARNINGS_SIZE = 1024 };
+
+/* Lines for administrators, which leave the cluster's health as it is. The last one may be cut off.
+ * All empty from release 0.4.0. */
+struct member_warnings {
+    char settings[WARNINGS_SIZE]; /* may quote its file, so pages do not show them */
+    char bots[WARNINGS_SIZE];     /* the bots that it has refused */
+};
+
 struct member_settings { /* all empty from release 0.3.0 */
     char problem[200];   /* continues the node's name: "needs a restart for ..."; empty: none */
     char values[700];    /* "name=hash" for each setting that should be the same on all nodes */
@@ -72,6 +81,7 @@ struct member_status {
     bool is_copy;           /* its directory may be an old copy, so it does not vote yet */
     bool is_silent;         /* away for this node, but other nodes hear it */
     struct member_settings settings;
+    struct member_warnings warnings;
     uint32_t failed_checks; /* bits of enum check (health/checks.h); 0 if it is away */
     uint32_t unheard;       /* bit i: it does not hear members[i], which is running */
     uint32_t hears;         /* bit i: it heard members[i] at its last report; 0 if it is away */

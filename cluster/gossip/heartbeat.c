@@ -115,6 +115,8 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_u32(out, mine->failed_checks);
     wire_put_text(out, slice_from(mine->settings.problem));
     wire_put_long_text(out, slice_from(mine->settings.values));
+    wire_put_long_text(out, slice_from(mine->warnings.settings));
+    wire_put_long_text(out, slice_from(mine->warnings.bots));
 }
 
 /* A time that no event could have counts as unknown, so that differences cannot overflow. */
@@ -122,6 +124,12 @@ static int64_t get_time(struct wire *wire)
 {
     uint64_t ms = wire_get_u64(wire);
     return ms > (uint64_t)AT_MS_MAX ? 0 : (int64_t)ms;
+}
+
+static void take_lines(struct wire *wire, char out[WARNINGS_SIZE])
+{
+    struct slice lines = wire_get_long_text(wire);
+    if (text_valid(lines) && !text_has_controls(lines)) text_copy(out, WARNINGS_SIZE, lines);
 }
 
 /* The fields that release 0.3.0 does not send. */
@@ -193,6 +201,10 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
         heartbeat.hears[i] = wire_get_u64(&wire);
     if (wire.rest.len > 0) take_newer_fields(&wire, &heartbeat);
     if (wire.rest.len > 0) take_newest_fields(&wire, &heartbeat);
+    if (wire.rest.len > 0) {
+        take_lines(&wire, heartbeat.warnings.settings);
+        take_lines(&wire, heartbeat.warnings.bots);
+    }
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     text_copy(heartbeat.version, sizeof heartbeat.version, version);
     text_copy(heartbeat.http, sizeof heartbeat.http, http);

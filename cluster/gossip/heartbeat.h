@@ -20,9 +20,10 @@
  *          | failover: term u64, old leader u64, is handover u8, noticed ms u32, elected ms u32,
  *          written ms u32, age ms u64 | failed checks u32
  *          | settings: problem text, values long text
+ *          | warnings: settings long text, bots long text
  *
- * Release 0.2.0 ends before the last backup, and 0.3.0 after the end of the log. New fields go to
- * the end.
+ * Release 0.2.0 ends before the last backup, 0.3.0 after the end of the log, and 0.4.0 before the
+ * warnings. New fields go to the end.
  *
  * Does not depend on raft or libuv. For the domain thread.
  */
@@ -81,6 +82,7 @@ struct heartbeat { /* a node's status */
     struct failover failover; /* zeros unless it leads */
     uint32_t failed_checks;   /* bits of enum check (health/checks.h) */
     struct member_settings settings;
+    struct member_warnings warnings;
 };
 
 struct neighbour { /* what we know of another node */

@@ -40,6 +40,11 @@ void node_set_settings(struct node *node, const char *problem, const char *value
     snprintf(settings->values, sizeof settings->values, "%s", values);
 }
 
+void node_set_warnings(struct node *node, const struct member_warnings *warnings)
+{
+    node->own.warnings = *warnings;
+}
+
 void node_set_commit_p99(struct node *node, uint32_t us)
 {
     node->own.commit_p99_us = us;
@@ -68,6 +73,7 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .backup_lacks = node->own.backup_lacks,
                                   .failed_checks = node->own.failed_checks,
                                   .settings = node->own.settings,
+                                  .warnings = node->own.warnings,
                                   .contact_ms = SPAN_UNKNOWN,
                                   .commit_p99_us = node->own.commit_p99_us,
                                   .pushes_sent = node->own.pushes_sent,

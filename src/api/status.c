@@ -207,6 +207,15 @@ static void add_backfill(struct buf *out, const struct report *report)
     buf_add_char(out, '}');
 }
 
+static void add_warnings(struct buf *out, const char *key, const struct status_view *view,
+                         const char *lines)
+{
+    json_open_array(out, key);
+    for (struct slice rest = slice_from(lines); rest.len > 0 && view->is_trusted;)
+        json_add_text(out, NULL, slice_cut(&rest, '\n'));
+    buf_add_char(out, ']');
+}
+
 static void add_member(struct buf *out, const struct cluster_status *cluster,
                        const struct member_status *member, const struct status_view *view)
 {
@@ -239,6 +248,8 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
         if (member->failed_checks & CHECK_BIT(i))
             json_add_text(out, NULL, slice_from(check_names[i]));
     buf_add_char(out, ']');
+    add_warnings(out, "setting_warnings", view, member->warnings.settings);
+    add_warnings(out, "bot_warnings", view, member->warnings.bots);
     if (member->has_clock)
         json_add_i64(out, "clock_ahead_ms", member->clock_ahead_ms);
     else

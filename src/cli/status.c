@@ -159,6 +159,20 @@ static void add_pushes(struct buf *out, const struct json *members, const struct
     }
 }
 
+static void add_warnings(struct buf *out, const struct json *members, const char *key)
+{
+    for (size_t i = 0; i < json_count(members); i++) {
+        const struct json *member = json_at(members, i), *warnings = json_get(member, key);
+        for (size_t k = 0; k < json_count(warnings); k++) {
+            buf_add(out, slice_of("\nWarning from "));
+            text_add_plain(out, json_text(member, "name"));
+            buf_add(out, slice_of(": "));
+            text_add_plain(out, json_slice(json_at(warnings, k)));
+            buf_add_char(out, '\n');
+        }
+    }
+}
+
 static void print_status(struct buf *out, const struct json *status)
 {
     const struct json *cluster = json_get(status, "cluster");
@@ -172,6 +186,8 @@ static void print_status(struct buf *out, const struct json *status)
         buf_add(out,
                 slice_of("\nThis node also accepts the second line of its secret's file, with "
                          "all rights. If that\nsecret has leaked, delete the line and restart.\n"));
+    add_warnings(out, members, "setting_warnings");
+    add_warnings(out, members, "bot_warnings");
     add_files(out, members);
     add_pushes(out, members, json_get(status, "push_services"));
     add_date_jump(out, json_get(status, "date_jump"));

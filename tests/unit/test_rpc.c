@@ -799,10 +799,11 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.log_end.term == 3 && there->last.log_end.index == 12);
     assert_true(there->last.commit_index == 10 && there->last.contact_ms == 30);
     assert_true(there->last.failover.written_ms == 64 && there->last.failover.age_ms == 9);
-    size_t by_0_3 = buf.len - 76, by_0_2 = by_0_3 - 81; /* the lengths in earlier releases */
+    /* The lengths in earlier releases. */
+    size_t by_0_4 = buf.len - 4, by_0_3 = by_0_4 - 76, by_0_2 = by_0_3 - 81;
     for (size_t len = buf.len - 1; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
-                         len == by_0_2 || len == by_0_3 ? 0 : ERR_FORMAT);
+                         len == by_0_2 || len == by_0_3 || len == by_0_4 ? 0 : ERR_FORMAT);
     }
     assert_int_equal(there->last.last_backup_at_ms, 0);
     assert_true(there->last.commit_index == 8 && there->last.contact_ms == SPAN_UNKNOWN);
