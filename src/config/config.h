@@ -157,6 +157,7 @@ struct config {
 
     char file[CONFIG_FILE_PATH_MAX + 1]; /* the file that was read; empty: none */
     struct config_input input;
+    char warnings[WARNINGS_SIZE]; /* the lines of load_warn, as far as they fit */
     struct config_origin origins[CONFIG_SETTINGS_MAX]; /* in the order of the table */
     bool is_ignored[CONFIG_SETTINGS_MAX];    /* the shared value does not fit the other settings */
     bool is_overridden[CONFIG_SETTINGS_MAX]; /* the node's own value differs from the shared one */

@@ -145,7 +145,8 @@ int config_load(struct config *config, const struct config_input *input, struct 
 
 int config_read(struct config *config, const char *path, struct buf *errors)
 {
-    struct load load = {.config = config, .errors = errors, .warnings = errors, .last = -1};
+    LOCAL_BUF(warnings, REPORT_MAX);
+    struct load load = {.config = config, .errors = errors, .warnings = &warnings, .last = -1};
     *config = (struct config){.file = ""};
     set_defaults(&load);
     if (path != NULL) load_file(&load, path, true);

@@ -31,6 +31,10 @@ struct load {
     int value_line;
     char unknown[SECTIONS_MAX][SETTING_NAME_MAX]; /* sections already reported */
     size_t unknown_count;
+    struct slice whole_line; /* the current one, with any comment */
+    struct slice written;    /* the first line of the setting being read, with any comment */
+    unsigned tails;          /* lines so far that have text after their [section] */
+    uint64_t ignored_tails;  /* bit i: the text of the ith such line is a comment */
 };
 
 /* Adds where a value comes from: "tea.conf:9: [http] listen = 0.0.0.0:99999: ". */
@@ -38,6 +42,8 @@ void load_add_place(struct buf *out, const struct config *config, const struct s
                     struct slice value);
 /* Reports an error of a setting, with its value. */
 void load_report(struct load *load, const char *section, const char *key, const char *problem);
+/* Warns of a setting that may not do what its writer meant, also in the node's status. */
+void load_warn(struct load *load, struct slice sentence);
 /* Returns 0 if there are no errors, or else ERR_CONFIG with the first. */
 int load_fail(const struct buf *errors, struct errmsg *errmsg);
 /* Sets a value, or reports what is wrong with it. `place`: its index in the settings. */

@@ -314,6 +314,18 @@ static void check_zone(struct load *load, const char *name, const char *urls)
     buf_add(load->warnings, slice_of("browsers cannot open an IPv6 address with a zone (%)\n"));
 }
 
+static void check_contact(struct load *load)
+{
+    struct slice contact = slice_from(config_push_contact(load->config));
+    const char *warning = push_contact_warning(contact);
+    if (warning == NULL || !config_has_push(load->config)) return;
+    LOCAL_BUF(line, 2 * (size_t)CONFIG_FILE_PATH_MAX);
+    load_add_place(&line, load->config, &settings[settings_named(slice_of("push.contact"))],
+                   contact);
+    buf_add(&line, slice_from(warning));
+    load_warn(load, buf_slice(&line));
+}
+
 static void check_timezone(struct load *load)
 {
     const char *name = load->config->ui.timezone;
@@ -361,6 +373,7 @@ void load_complete(struct load *load, bool has_errors)
     derive_cluster(load);
     load_check_shared(load);
     check_secret(load);
+    check_contact(load);
     check_zone(load, "http.public_url", load->config->http.public_url);
     check_zone(load, "http.allowed_origins", load->config->http.allowed_origins);
     if (load->errors->len == before) check_ports(load);

@@ -13,11 +13,14 @@
 #include "base/crypto.h"
 #include "base/encoding.h"
 #include "base/file.h"
+#include "base/mem.h"
 #include "base/options.h"
+#include "base/text.h"
 #include "config/load.h"
 
 /* Replaces ';' between quotes while inih parses the text. Text files do not contain this byte. */
 enum { HIDDEN_SEMICOLON = '\x01' };
+enum { TAILS_MAX = 64, QUOTED_MAX = 80 }; /* the bits of load.ignored_tails; bytes in a warning */
 
 /* Removes all quotes of a list, since its parts may have their own. No valid part contains one. */
 static void blank_quotes(char *text, size_t len)
@@ -34,9 +37,39 @@ static void restore_semicolons(struct buf *text)
     }
 }
 
+static size_t count_of(struct slice text, char wanted)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < text.len; i++)
+        count += text.at[i] == wanted;
+    return count;
+}
+
+static void warn_of_ignored(struct load *load, int line, struct slice text, const char *advice)
+{
+    LOCAL_BUF(warning, 2 * (size_t)CONFIG_FILE_PATH_MAX);
+    struct slice shown = text_beginning(text, QUOTED_MAX);
+    buf_printf(&warning, "%s:%d: '%.*s%s' is ignored%s", load->config->file, line, (int)shown.len,
+               shown.at, shown.len < text.len ? "..." : "", advice);
+    restore_semicolons(&warning);
+    load_warn(load, buf_slice(&warning));
+}
+
+/* In a command or a title, the writer may have meant " ;" as a part of the value. */
+static void check_comment(struct load *load)
+{
+    struct slice value = buf_slice(&load->value), line = load->written;
+    if (count_of(line, ';') <= count_of(value, ';') || setting_unquote(&value)) return;
+    size_t blank = slice_search(line, slice_of(" ;")), tab = slice_search(line, slice_of("\t;"));
+    warn_of_ignored(load, load->value_line, slice_trim(slice_skip(line, blank < tab ? blank : tab)),
+                    " as a comment. To keep it, write 'a; b' without a blank before ';'. "
+                    "Put a comment on its own line");
+}
+
 static void finish_value(struct load *load)
 {
     struct buf *value = &load->value;
+    if (load->last >= 0 && settings[load->last].is_prose) check_comment(load);
     restore_semicolons(value);
     if (load->last >= 0 && settings[load->last].is_list) blank_quotes(value->at, value->len);
     if (load->last >= 0)
@@ -126,6 +159,7 @@ static int on_key(void *user, const char *section, const char *key, const char *
     } else {
         load->last = place;
         load->value_line = load->line;
+        load->written = load->whole_line;
         load->is_copy = load->is_from_setup || load->copied_line == load->line;
         buf_add(&load->value, slice_from(value));
     }
@@ -163,6 +197,7 @@ static void begin_line(struct load *load, struct slice line)
     struct slice text = slice_trim(line);
     bool is_indented = text.at != line.at;
     load->line++;
+    load->whole_line = line;
     if (slice_is(text, "# Copied from the cluster. A shared setting overrides it."))
         load->copied_line = load->line + 1;
     load->is_more = is_indented && !is_blank_or_comment(line) && load->has_key;
@@ -184,6 +219,16 @@ static struct slice cut_after_section(struct slice *line)
     return rest;
 }
 
+/* Counts a text after "[section]". Returns false if it is ignored. */
+static bool take_tail(struct load *load, struct slice tail)
+{
+    unsigned place = load->tails++;
+    if (place >= TAILS_MAX || (load->ignored_tails >> place & 1) == 0) return true;
+    warn_of_ignored(load, load->line, tail,
+                    ". Put a setting on its own line, or ';' before a comment");
+    return false;
+}
+
 /* Like fgets: returns the next line, or the next piece of a long one, with a newline. */
 static char *read_line(char *out, int size, void *user)
 {
@@ -202,7 +247,7 @@ static char *read_line(char *out, int size, void *user)
     }
 
     struct slice rest = load->is_more ? slice_of("") : cut_after_section(&line);
-    if (rest.len > 0) {
+    if (rest.len > 0 && take_tail(load, rest)) {
         next = rest.at; /* as if it were a line of its own, with the same number */
         load->line--;
     }
@@ -271,18 +316,55 @@ static bool is_from_setup(struct slice text)
     return slice_is(first, wanted);
 }
 
-static void parse_file(struct load *load, char *text)
+static void parse(struct load *load)
 {
-    struct slice whole = slice_make(text, strlen(text));
-    load->is_from_setup = is_from_setup(whole);
-    hide_semicolons(text);
-    load->text = text + (whole.len - encoding_skip_mark(whole).len);
     load->last = -1;
     buf_init(&load->value, CONFIG_FILE_BYTES_MAX);
     ini_parse_stream(read_line, load, on_key, load); /* its errors are already reported */
     finish_value(load);
     restore_semicolons(load->errors); /* in the names of unknown keys and sections */
     buf_close(&load->value);
+}
+
+/* Parses the file without changing `load`. Returns the number of errors. */
+static size_t try_parsing(const struct load *load, uint64_t ignored_tails, unsigned *tails)
+{
+    LOCAL_BUF(errors, CONFIG_FILE_BYTES_MAX);
+    LOCAL_BUF(warnings, CONFIG_FILE_BYTES_MAX);
+    struct load trial = {.config = mem_copy(load->config, sizeof *load->config),
+                         .errors = &errors,
+                         .warnings = &warnings,
+                         .text = load->text,
+                         .ignored_tails = ignored_tails};
+    parse(&trial);
+    mem_free(trial.config);
+    *tails = trial.tails;
+    return count_of(buf_slice(&errors), '\n');
+}
+
+/* Release 0.3.0 ignored text after "[section]", and 0.4.0 read it as a setting. The files of both
+ * must work, so such a text is ignored if reading it causes an error. */
+static void choose_tails(struct load *load)
+{
+    unsigned tails;
+    size_t errors = try_parsing(load, 0, &tails);
+    for (unsigned i = 0; i < tails && i < TAILS_MAX && errors > 0; i++) {
+        uint64_t ignored = load->ignored_tails | UINT64_C(1) << i;
+        size_t left = try_parsing(load, ignored, &tails);
+        if (left >= errors) continue;
+        load->ignored_tails = ignored;
+        errors = left;
+    }
+}
+
+static void parse_file(struct load *load, char *text)
+{
+    struct slice whole = slice_make(text, strlen(text));
+    load->is_from_setup = is_from_setup(whole);
+    hide_semicolons(text);
+    load->text = text + (whole.len - encoding_skip_mark(whole).len);
+    choose_tails(load);
+    parse(load);
 }
 
 void load_file(struct load *load, const char *path, bool is_wanted)

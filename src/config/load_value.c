@@ -55,6 +55,16 @@ void load_report(struct load *load, const char *section, const char *key, const 
     report(load, place, buf_slice(&value), problem);
 }
 
+void load_warn(struct load *load, struct slice sentence)
+{
+    char *kept = load->config->warnings;
+    LOCAL_BUF(line, sentence.len + 1);
+    text_add_plain(&line, sentence);
+    buf_add_char(&line, '\n');
+    buf_add(load->warnings, buf_slice(&line));
+    text_copy(kept + strlen(kept), WARNINGS_SIZE - strlen(kept), buf_slice(&line));
+}
+
 int load_fail(const struct buf *errors, struct errmsg *errmsg)
 {
     if (errors->len == 0) return 0;
@@ -74,6 +84,9 @@ void load_set(struct load *load, int place, struct slice value, struct config_or
     if (origin.source == CONFIG_SHARED && slice_contains(value, "\n") &&
         strcmp(setting->key, "hooks") != 0)
         problem = "must be one line";
+    /* Nodes of release 0.4.0 would ignore such a shared contact. */
+    if (problem == NULL && origin.source == CONFIG_SHARED && setting->check == push_contact_problem)
+        problem = push_contact_warning(slice_from(load->config->push.contact));
     if (problem != NULL) {
         report(load, place, value, problem);
     } else if (setting->kind == SETTING_SIZE && slice_to_u64(value, &bytes) && bytes > 0 &&

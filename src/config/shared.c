@@ -133,6 +133,7 @@ void shared_take(struct config *config, const struct config *wanted, bool is_sta
             snprintf(report->problem, sizeof report->problem, "%s the shared %s.", problem, name);
     }
     text_copy(report->values, sizeof report->values, buf_slice(&values));
+    memcpy(config->warnings, wanted->warnings, sizeof config->warnings);
     mem_free(defaults);
 }
 

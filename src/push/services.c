@@ -81,33 +81,46 @@ const char *push_hosts_problem(struct slice hosts)
     return NULL;
 }
 
-static bool is_local(struct slice host)
+static const char not_public[] =
+    "must have a public domain name, or Apple's push service refuses all pushes";
+
+/* Returns an empty slice if the contact is neither a mailto: nor an https: URL. */
+static struct slice contact_host(struct slice contact)
 {
-    static const char *const ends[] = {".localhost", ".local", ".invalid", ".internal",
-                                       ".home.arpa"};
-    struct sockaddr_in address = {.sin_family = AF_INET};
-    char text[INET_ADDRSTRLEN + 1];
-    if (ends_with(host, slice_of("."))) host.len--;
-    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
-        if (ends_with(host, slice_from(ends[i]))) return true;
-    snprintf(text, sizeof text, "%.*s", (int)host.len, host.at);
-    if (inet_pton(AF_INET, text, &address.sin_addr) == 1)
-        return !ip_is_public((const struct sockaddr *)&address);
-    return slice_find(host, '.') == host.len || slice_starts(host, slice_of("127."));
+    if (slice_take(&contact, "mailto:"))
+        contact = slice_skip(contact, slice_find(contact, '@') + 1);
+    else if (!slice_take(&contact, "https://"))
+        return slice_of("");
+    contact = slice_first(contact, slice_find(contact, '/'));
+    return slice_first(contact, slice_find(contact, ':'));
 }
 
-/* Apple's service refuses a contact that nobody could reach. */
+static bool is_local(struct slice host)
+{
+    return slice_find(host, '.') == host.len || slice_starts(host, slice_of("127.")) ||
+           ends_with(host, slice_of(".localhost")) || ends_with(host, slice_of(".local"));
+}
+
 const char *push_contact_problem(struct slice contact)
 {
-    struct slice host = slice_skip(contact, strlen("https://"));
-    bool is_mail = slice_starts(contact, slice_of("mailto:"));
-    if (is_mail) host = slice_skip(contact, slice_find(contact, '@') + 1);
-    host = slice_first(host, slice_find(host, '/'));
-    host = slice_first(host, slice_find(host, ':'));
-    if (!(is_mail || slice_starts(contact, slice_of("https://"))) || host.len == 0 ||
-        slice_find(contact, ' ') < contact.len)
+    struct slice host = contact_host(contact);
+    if (host.len == 0 || slice_find(contact, ' ') < contact.len)
         return "must be like mailto:admin@example.com or https://example.com";
-    return is_local(host)
-               ? "must have a public domain name, or Apple's push service refuses all pushes"
-               : NULL;
+    return is_local(host) ? not_public : NULL;
+}
+
+const char *push_contact_warning(struct slice contact)
+{
+    static const char *const ends[] = {".invalid", ".internal", ".home.arpa"};
+    struct slice host = contact_host(contact);
+    struct sockaddr_in address = {.sin_family = AF_INET};
+    char text[INET_ADDRSTRLEN + 1];
+    if (host.len == 0) return NULL;
+    if (ends_with(host, slice_of("."))) host.len--;
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
+        if (ends_with(host, slice_from(ends[i]))) return not_public;
+    snprintf(text, sizeof text, "%.*s", (int)host.len, host.at);
+    if (inet_pton(AF_INET, text, &address.sin_addr) == 1)
+        return ip_is_public((const struct sockaddr *)&address) ? NULL : not_public;
+    return is_local(host) ? not_public : NULL;
 }

@@ -205,8 +205,10 @@ static void text_after_a_section_is_read(void **state)
     assert_int_equal(fixture->config.chat.rate, 3);
     assert_string_equal(fixture->config.ui.title, "a ; [b]");
     assert_non_null(strstr(fixture->warnings.at, ":4: [files] max_size = 500: this means bytes"));
-    assert_error(fixture, "\n[chat] rate\n", ":2: expected [section] or key = value");
-    assert_error(fixture, "\n[chat] rate = x\n", ":2: [chat] rate = x: must be a whole number");
+    assert_loads(fixture, "\n[chat] rate\n");
+    assert_non_null(strstr(fixture->warnings.at, ":2: 'rate' is ignored"));
+    assert_loads(fixture, "\n[chat] rate = x\n");
+    assert_non_null(strstr(fixture->warnings.at, ":2: 'rate = x' is ignored"));
 }
 
 static void durations_have_units(void **state)
@@ -540,6 +542,14 @@ static void quotes_in_an_environment_file_are_removed(void **state)
     assert_string_equal(fixture->config.ui.title, "Our tea");
 }
 
+/* `livetea setup` reads the file so. */
+static void a_warning_does_not_fail_reading_a_file(void **state)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture->file, "[files]\nmax_size = 500\n[backup]\ncommand = a ; b\n", 0644);
+    assert_int_equal(config_read(&fixture->config, fixture->file, &fixture->errors), 0);
+}
+
 static void a_single_quote_mark_is_an_error(void **state)
 {
     struct fixture *fixture = *state;
@@ -748,6 +758,7 @@ int main(void)
         TEST(a_comment_after_a_value_begins_with_a_semicolon),
         TEST(quotes_around_a_value_are_removed),
         TEST(quotes_in_an_environment_file_are_removed),
+        TEST(a_warning_does_not_fail_reading_a_file),
         TEST(a_single_quote_mark_is_an_error),
         TEST(a_directory_with_quotes_in_its_name_can_still_be_used),
         TEST(no_break_spaces_around_a_value_are_removed),

@@ -127,7 +127,9 @@ static void settings_are_checked(void **state)
                                         "a b c d e f g h i j k l m n o p q"};
     (void)state;
     for (size_t i = 0; i < sizeof contacts / sizeof *contacts; i++)
-        assert_non_null(push_contact_problem(slice_from(contacts[i])));
+        assert_true(push_contact_problem(slice_from(contacts[i])) != NULL ||
+                    push_contact_warning(slice_from(contacts[i])) != NULL);
+    assert_null(push_contact_warning(slice_of("mailto:admin@example.com")));
     for (size_t i = 0; i < sizeof hosts / sizeof *hosts; i++)
         assert_non_null(push_hosts_problem(slice_from(hosts[i])));
     assert_null(push_contact_problem(slice_of("mailto:admin@example.com")));
