@@ -55,6 +55,7 @@ struct request_context {
     bool has_waited;           /* for all events that any node had accepted */
     bool is_outdated;          /* that wait has failed */
     uint64_t awaited;          /* number of the event that this wait needs in bot_rooms */
+    unsigned renamings;        /* sent for this request: see bot_query.needs_renaming */
     route_reply *reply;        /* for its task: acting.h */
     struct buf headers;        /* lines that any response gets, each with CRLF */
     struct buf json;           /* see context_begin_json */

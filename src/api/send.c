@@ -184,6 +184,7 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
         if (result == CHANNEL_FOUND) target.room = buf_slice(&key);
         take_post(ctx, &target, params, files);
     } else {
+        if (is_title) slack_channel_warn(ctx, target.room, true);
         buf_reset(&key);
         slack_channel_add_name(&key, target.room);
         log_warn("a bot's message was refused", "bot=%s room=%s cause=no_room",

@@ -12,6 +12,13 @@
 /* All times here are numbers of events. */
 #define NEVER UINT64_MAX
 
+struct clearance { /* an administrator has said that a public name does not mean a private room */
+    const struct room *private;
+    uint64_t titled; /* when that room got the title that it had then */
+    uint64_t since;  /* of the public name */
+    struct clearance *next;
+};
+
 struct bond { /* what one bot has had to do with one room */
     struct writer *bot;
     struct room *room;
@@ -20,12 +27,18 @@ struct bond { /* what one bot has had to do with one room */
     uint64_t title_lost;  /* when a title that it may have used was first erased, or NEVER */
     uint64_t first, last; /* its messages, in a private room under this title; NEVER and 0 = none */
     struct bond *next;    /* in the same room */
-    struct bond *next_private; /* of the same bot */
+    struct bond *next_private;    /* of the same bot */
+    struct clearance *clearances; /* only with a public room */
 };
 
 struct writer { /* a bot */
     struct sender_id id;
     struct bond *private_bonds;
+    UT_hash_handle hh;
+};
+
+struct admin {
+    struct sender_id id;
     UT_hash_handle hh;
 };
 
@@ -38,18 +51,21 @@ struct name { /* a room's key, or an alias of a public room */
 };
 
 struct room {
-    struct name *names; /* the key is first */
+    struct name *names;         /* the key is first */
+    const struct name *current; /* public: the name that pages show, or NULL */
     struct bond *bonds;
     struct sender_id founder; /* who sent its first event */
     uint64_t renamed;         /* public: its first new name, or NEVER. Private: its title */
     struct room_id id;
     uint64_t title; /* hash of a private room's title; 0 if that is erased or missing */
+    bool is_deleted;
 };
 
 struct bot_rooms {
     pthread_mutex_t mutex;
     uint64_t number;
     struct writer *bots;
+    struct admin *admins;
     struct name *names;
 };
 
@@ -100,6 +116,7 @@ static struct room *add_room(struct bot_rooms *rooms, const struct event *event)
     *room = (struct room){.founder = event->sender_id, .renamed = NEVER};
     room_id_of(&room->id, event->room);
     add_name(rooms, room, event->room, event->number);
+    room->current = room->names;
     return room;
 }
 
@@ -109,6 +126,51 @@ static struct bond *add_bond(struct room *room, struct writer *bot)
     *bond = (struct bond){.bot = bot, .room = room, .title_lost = NEVER, .first = NEVER};
     LL_PREPEND(room->bonds, bond);
     return bond;
+}
+
+static void drop_clearances(struct bond *bond)
+{
+    struct clearance *clearance, *next;
+    LL_FOREACH_SAFE(bond->clearances, clearance, next) {
+        mem_free(clearance);
+    }
+    bond->clearances = NULL;
+}
+
+/* Can no title of `private` have had the name that `room` has `since` then? A clearance covers the
+ * titles that were erased before it. A title that is newer than the name never had it first. */
+static bool is_cleared(const struct bond *private, const struct room *room, uint64_t since)
+{
+    const struct bond *bond = room == NULL ? NULL : find_bond(room, private->bot);
+    const struct room *other = private->room;
+    const struct clearance *one;
+    if (bond == NULL) return false;
+    LL_FOREACH(bond->clearances, one) {
+        if (one->private != other || one->since != since) continue;
+        return one->titled > since ||
+               (one->titled == other->renamed && (other->title != 0 || other->is_deleted));
+    }
+    return false;
+}
+
+static struct admin *find_admin(const struct bot_rooms *rooms, const struct sender_id *id)
+{
+    struct admin *admin;
+    HASH_FIND(hh, rooms->admins, id, sizeof *id, admin);
+    return admin;
+}
+
+static void set_admin(struct bot_rooms *rooms, struct sender_id id, bool is_admin)
+{
+    struct admin *admin = find_admin(rooms, &id);
+    if (admin == NULL && is_admin) {
+        admin = mem_new(sizeof *admin);
+        admin->id = id;
+        HASH_ADD(hh, rooms->admins, id, sizeof id, admin);
+    } else if (admin != NULL && !is_admin) {
+        HASH_DEL(rooms->admins, admin);
+        mem_free(admin);
+    }
 }
 
 static void drop_room(struct bot_rooms *rooms, struct room *room)
@@ -121,6 +183,7 @@ static void drop_room(struct bot_rooms *rooms, struct room *room)
         mem_free(name);
     }
     LL_FOREACH_SAFE(room->bonds, bond, next_bond) {
+        drop_clearances(bond);
         mem_free(bond);
     }
     mem_free(room);
@@ -131,9 +194,9 @@ static void drop_room(struct bot_rooms *rooms, struct room *room)
 static void take_account(struct bot_rooms *rooms, const struct event *event)
 {
     struct account_body body;
-    if (!account_body_read(&body, event->kind, event->body) || body.role != ROLE_BOT ||
-        find_bot(rooms, &event->account) != NULL)
-        return;
+    if (!account_body_read(&body, event->kind, event->body)) return;
+    set_admin(rooms, event->account, body.role == ROLE_ADMIN);
+    if (body.role != ROLE_BOT || find_bot(rooms, &event->account) != NULL) return;
     struct writer *bot = mem_new(sizeof *bot);
     bot->id = event->account;
     HASH_ADD(hh, rooms->bots, id, sizeof bot->id, bot);
@@ -168,11 +231,50 @@ static void take_members(const struct bot_rooms *rooms, struct room *room,
     }
 }
 
+static void clear_name(struct room *room, struct writer *bot)
+{
+    struct bond *bond = find_bond(room, bot), *private;
+    if (bond == NULL) bond = add_bond(room, bot);
+    LL_FOREACH2(bot->private_bonds, private, next_private)
+    {
+        struct clearance clearance = {private->room, private->room->renamed, room->current->since,
+                                      bond->clearances};
+        if (!is_cleared(private, room, clearance.since))
+            bond->clearances = mem_copy(&clearance, sizeof clearance);
+    }
+}
+
+/* Anybody can create a room and add a bot, so only an administrator's word counts. It covers only
+ * the name that they saw: the room's creator may have given it others. */
+static void take_public_members(const struct bot_rooms *rooms, struct room *room,
+                                const struct event *event)
+{
+    struct id_list ids;
+    bool clears = event->kind == EVENT_MEMBERS_ADDED && room->current != NULL &&
+                  find_admin(rooms, &event->sender_id) != NULL;
+    if (!id_list_read(&ids, event->body)) return;
+    for (size_t i = 0; i < ids.count; i++) {
+        struct writer *bot = find_bot(rooms, &ids.ids[i]);
+        struct bond *bond = find_bond(room, bot);
+        if (bot != NULL && clears) clear_name(room, bot);
+        if (bond != NULL && event->kind == EVENT_MEMBER_REMOVED) drop_clearances(bond);
+    }
+}
+
+static void take_name(struct bot_rooms *rooms, struct room *room, const struct event *event)
+{
+    if (room->renamed == NEVER) room->renamed = event->number;
+    add_name(rooms, room, event->body, event->number);
+    const struct name *name = find_name(rooms, event->body);
+    room->current = name != NULL && name->room == room ? name : NULL;
+}
+
 /* The body of room_deleted is empty, like that of a title which the store has erased. */
 static void take_title(struct room *room, const struct event *event)
 {
     struct bond *bond;
     room->title = title_hash(event->body);
+    room->is_deleted = event->kind == EVENT_ROOM_DELETED;
     room->renamed = event->number;
     LL_FOREACH(room->bonds, bond) {
         if (bond->title_lost == NEVER) bond->title_lost = event->number;
@@ -186,7 +288,8 @@ static void take_event(struct bot_rooms *rooms, const struct event *event)
     enum event_kind kind = event->kind;
     const struct name *key = find_name(rooms, event->room);
     struct room *room = key == NULL ? NULL : key->room;
-    if (kind == EVENT_ACCOUNT_CREATED) take_account(rooms, event);
+    if (kind == EVENT_ACCOUNT_CREATED || kind == EVENT_ROLE_SET) take_account(rooms, event);
+    if (kind == EVENT_ACCOUNTS_ENABLED) set_admin(rooms, event->account, true); /* the operator */
     if (room == NULL && (kind == EVENT_MESSAGE_SENT || kind == EVENT_ROOM_CREATED))
         room = add_room(rooms, event);
     if (room == NULL) return;
@@ -198,8 +301,9 @@ static void take_event(struct bot_rooms *rooms, const struct event *event)
     } else if (kind == EVENT_ROOM_DELETED) {
         drop_room(rooms, room);
     } else if (kind == EVENT_ROOM_RENAMED) {
-        if (room->renamed == NEVER) room->renamed = event->number;
-        add_name(rooms, room, event->body, event->number);
+        take_name(rooms, room, event);
+    } else if (kind == EVENT_MEMBERS_ADDED || kind == EVENT_MEMBER_REMOVED) {
+        take_public_members(rooms, room, event);
     }
 }
 
@@ -245,7 +349,7 @@ static bool is_doubtful(const struct writer *bot, const struct room *chosen, uin
     LL_FOREACH2(bot->private_bonds, bond, next_private)
     {
         if (bond->room != chosen && has_lost_title(bond) && bond->joined < since &&
-            proven >= bond->title_lost)
+            proven >= bond->title_lost && !is_cleared(bond, chosen, since))
             return true;
     }
     return false;
@@ -253,12 +357,13 @@ static bool is_doubtful(const struct writer *bot, const struct room *chosen, uin
 
 /* May the bot have created this public room by mistake, before it was added to a private one whose
  * title is erased now? A message since then shows that the title was another one. */
-static bool may_be_mistake(const struct bond *public)
+static bool may_be_mistake(const struct bond *public, uint64_t since)
 {
     const struct bond *bond;
     LL_FOREACH2(public->bot->private_bonds, bond, next_private)
     {
-        if (has_lost_title(bond) && bond->titled < public->first && public->last < bond->joined)
+        if (has_lost_title(bond) && bond->titled < public->first && public->last < bond->joined &&
+            !is_cleared(bond, public->room, since))
             return true;
     }
     return false;
@@ -269,15 +374,20 @@ static enum bot_choice choose_public(const struct claims *claims, struct bot_que
     const struct room *room = claims->public == NULL ? NULL : claims->public->room;
     const struct bond *bond = room == NULL ? NULL : find_bond(room, claims->bot);
     query->has_written = bond != NULL && bond->last >= claims->public_since;
-    if (query->is_public) return BOT_CHOICE_PUBLIC;
-    bool is_founder = bond != NULL && sender_id_equal(&room->founder, &query->bot);
-    if (claims->private != NULL) {
-        if (!query->has_written) return BOT_CHOICE_AMBIGUOUS;
-        /* The bot has created this room by mistake, before it was added to the private one. */
-        if (is_founder && claims->private->room->renamed < claims->public_since)
-            return BOT_CHOICE_AMBIGUOUS;
+    if (query->is_public) {
+        bool is_taken = claims->private_since < claims->public_since;
+        query->needs_renaming = is_taken && room != NULL && room->renamed == NEVER;
+        return is_taken && room == NULL ? BOT_CHOICE_AMBIGUOUS : BOT_CHOICE_PUBLIC;
     }
-    if (is_founder && may_be_mistake(bond)) return BOT_CHOICE_DOUBTFUL;
+    bool is_founder = bond != NULL && sender_id_equal(&room->founder, &query->bot);
+    const struct bond *twin = claims->private;
+    /* The bot has created this room by mistake, before it was added to the private one. */
+    if (twin != NULL && is_founder && twin->room->renamed < claims->public_since)
+        return BOT_CHOICE_AMBIGUOUS;
+    query->can_be_cleared = true;
+    if (twin != NULL && !query->has_written && !is_cleared(twin, room, claims->public_since))
+        return BOT_CHOICE_AMBIGUOUS;
+    if (is_founder && may_be_mistake(bond, claims->public_since)) return BOT_CHOICE_DOUBTFUL;
     /* A message does not record which of a room's names it was sent to. */
     bool is_proven = bond != NULL && claims->public == room->names && bond->first < room->renamed;
     return is_doubtful(claims->bot, room, claims->public_since, is_proven ? bond->first : NEVER)
@@ -294,7 +404,7 @@ static enum bot_choice choose_private(const struct claims *claims, struct bot_qu
         claims->public_since < claims->second_since ? claims->public_since : claims->second_since;
     query->room = bond->room->id;
     query->has_written = bond->first != NEVER;
-    if (query->is_public || bond->first > rival) return BOT_CHOICE_AMBIGUOUS;
+    if (bond->first > rival) return BOT_CHOICE_AMBIGUOUS;
     return is_doubtful(claims->bot, bond->room, claims->private_since, NEVER) ? BOT_CHOICE_DOUBTFUL
                                                                               : BOT_CHOICE_PRIVATE;
 }
@@ -313,7 +423,7 @@ enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *quer
     claims.public = find_name(rooms, buf_slice(&name));
     claims.public_since = claims.public == NULL ? NEVER : claims.public->since;
     find_private(&claims, title);
-    enum bot_choice choice = claims.private_since < claims.public_since
+    enum bot_choice choice = claims.private_since < claims.public_since && !query->is_public
                                  ? choose_private(&claims, query)
                                  : choose_public(&claims, query);
     pthread_mutex_unlock(&rooms->mutex);
@@ -334,6 +444,8 @@ void bot_rooms_free(struct bot_rooms *rooms)
     struct writer *bot, *next;
     while (rooms->names != NULL)
         drop_room(rooms, rooms->names->room);
+    while (rooms->admins != NULL)
+        set_admin(rooms, rooms->admins->id, false);
     HASH_ITER(hh, rooms->bots, bot, next) {
         HASH_DEL(rooms->bots, bot);
         mem_free(bot);
@@ -360,7 +472,7 @@ uint64_t bot_rooms_number(struct bot_rooms *rooms)
 
 bool bot_rooms_may_change(const struct event *event)
 {
-    return event->kind == EVENT_ROOM_DELETED ||
+    return event->kind == EVENT_ROOM_DELETED || event->kind == EVENT_MEMBER_REMOVED ||
            (room_is_private(event->room) &&
             (event->kind == EVENT_ROOM_RENAMED || event->kind == EVENT_MEMBERS_ADDED));
 }

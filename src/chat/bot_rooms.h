@@ -6,6 +6,7 @@
  *
  * A private room's title is erased when it is replaced, or when the room is deleted. Any name may
  * have been that title, except those that already led the bot elsewhere. All others are in doubt.
+ * An administrator clears a public room's current name of that doubt by adding the bot to the room.
  *
  * The result depends only on what every node's history still has. One thread applies the events,
  * and any thread can ask.
@@ -13,6 +14,9 @@
 #pragma once
 #include "base/buf.h"
 #include "chat/event.h"
+
+/* Before a name, this says that the bot means a public room. */
+#define CHANNEL_PUBLIC "public:"
 
 enum bot_choice {
     BOT_CHOICE_PUBLIC, /* the public room with this name, which need not exist */
@@ -28,7 +32,12 @@ struct bot_query {
     /* ---- the result ---- */
     struct room_id room; /* for BOT_CHOICE_PRIVATE */
     bool has_written;    /* the bot has written to the chosen room since that has this name */
-    uint64_t number;     /* of the last event that was applied */
+    bool can_be_cleared; /* adding the bot to the public room would end the refusal */
+    /* A private room keeps this public room's only name. Once that title is erased, a message in
+     * the public room would pass as proof that the name has always led there. So the room needs a
+     * room_renamed before the message: messages after one prove nothing, also to release 0.4.0. */
+    bool needs_renaming;
+    uint64_t number; /* of the last event that was applied */
 };
 
 struct bot_rooms;

@@ -4,7 +4,7 @@ livetea_layer(node
         search_thread.c sign_in_services.c
         store_thread.c domain/access_log.c domain/saved_times.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
-        domain/bot_scan.c domain/follower.c domain/projector.c
+        domain/bot_scan.c domain/follower.c domain/projector.c domain/refused_bots.c
         domain/message_cache.c domain/overview_make.c domain/report_make.c
         domain/next_backup.c domain/provider_watch.c domain/stats.c
         push/audience.c push/payload.c push/push_thread.c

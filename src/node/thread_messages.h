@@ -37,6 +37,7 @@ enum msg_kind {
     MSG_MARKERS,      /* domain -> web, push: changed read markers */
     MSG_WEBHOOK_SKIP, /* web -> domain: move a webhook's cursor past an event */
     MSG_BACKUP_MADE,  /* web -> domain: a backup is on disk now */
+    MSG_BOT_REFUSED,  /* web -> domain: a name may have meant a private room of this bot */
     MSG_FILE,         /* web -> files: returns when the request is done */
     MSG_FILE_LINK,    /* domain -> files: a link that another node has opened */
     MSG_FILES_VIEW,   /* domain -> files: the members have changed, or something was erased */
@@ -69,6 +70,13 @@ struct round_trip {
     struct web_thread *thread; /* the sender */
     round_trip_fn done; /* called in the sender's loop, which then frees the thread message */
     void *owner;
+};
+
+struct bot_refused_msg {
+    struct msg msg;
+    struct sender_id bot;
+    char name[ROOM_TITLE_MAX + 1]; /* as the bot sent it; it may be a private room's title */
+    bool needs_public;             /* the route takes no private room by its title */
 };
 
 struct outcome;

@@ -1,6 +1,7 @@
 /* A room's settings: /-/rooms/ROOM. Without JavaScript, the forms of the room's own page are posted
  * here too. */
 #include "base/text.h"
+#include "chat/bot_rooms.h"
 #include "pages/thread_marks.h"
 #include "site/form_page.h"
 
@@ -57,7 +58,7 @@ static void fill_retention(struct form_page *page, struct room_settings_page *vi
     view->kept = form_page_keep(page);
 }
 
-/* A key never leads to another room, as a name can. */
+/* A public room's key is a name, which alone may also mean a private room. */
 static void fill_webhook(struct form_page *page, struct room_settings_page *view,
                          const struct room_card *card)
 {
@@ -69,6 +70,7 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
             account->role == ROLE_BOT && account_membership(account, &card->id) != NULL;
     }
     buf_printf(&page->text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
+    if (!view->is_private) buf_add(&page->text, slice_of(CHANNEL_PUBLIC));
     text_escape_url(&page->text, card->key);
     buf_add(&page->text, slice_of("/TOKEN"));
     view->webhook = form_page_keep(page);

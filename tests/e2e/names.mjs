@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { attribute, element, textOf } from '../lib/html.mjs';
 import { isAll } from '../lib/scope.mjs';
 import { addPerson, ask, Guest, must, operate, startTeam } from '../lib/team.mjs';
-import { deadline } from '../lib/wait.mjs';
+import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 let cluster, node, kari, eve, made = 0;
@@ -14,7 +14,7 @@ before(async () => {
   cluster = await startTeam({ nodes: 1 });
   [node] = cluster.nodes;
   kari = await addPerson(cluster, 'kari', { role: 'admin' });
-  eve = await addPerson(cluster, 'eve', { role: 'admin' });
+  eve = await addPerson(cluster, 'eve');
 }, limit);
 after(() => cluster?.down(), limit);
 
@@ -30,6 +30,8 @@ const create = async (by, name, more) => (await must(node, 'POST /api/rooms', by
 const createPrivate = (by, name, ...bots) => create(by, name, { private: true, members: bots.map(bot => bot.name) });
 const rename = (by, room, name) => must(node, `PATCH /api/rooms/${room}`, by, { name });
 const remove = (by, room) => must(node, `POST /api/rooms/${room}/delete`, by, { confirm: true });
+const setRole = role => operate(cluster, 'POST /api/accounts/eve/role', { role });
+const addBot = (by, room, bot) => must(node, `PUT /api/rooms/${room}/members/${bot.name}`, by);
 const texts = async (by, room) => (await must(node, `GET /api/rooms/${room}/messages?limit=500`, by)).messages.map(one => one.text);
 const roomsOf = async by => (await must(node, 'GET /api/rooms', by)).rooms.map(one => one.room);
 async function restart() {
@@ -168,6 +170,80 @@ test('the address in a room\'s settings has its key, and never falls back to a p
   assert.deepEqual(await post(bot, room, 'minutes'), []);
 });
 
+test('the address in a public room\'s settings works for a bot in doubt', limit, async () => {
+  const bot = await newBot(), room = await createPrivate(eve, 'drafts', bot);
+  await create(eve, 'outages');
+  await rename(eve, room, 'sketches');
+  const { html } = await (await new Guest(node).signIn('kari')).open('/-/rooms/outages');
+  const address = textOf(element(html, 'code', tag => attribute(tag, 'id') === 'webhook') ?? '');
+  const path = new URL(address).pathname.replace('TOKEN', bot.token);
+  await must(node, `POST ${path}`, null, { text: 'down' });
+  assert.deepEqual(await texts(kari, 'outages'), ['down']);
+});
+
+test('only an administrator ends a doubt, and only for the name that they see', limit, async () => {
+  const bot = await newBot(), room = await createPrivate(eve, 'wages', bot);
+  await rename(eve, await create(eve, 'wages'), 'pager');
+  await rename(eve, room, 'pay');
+  for (const role of ['admin', 'member']) await setRole(role);
+  await addBot(eve, 'pager', bot);
+  assert.deepEqual(await post(bot, 'pager', 'alert'), []);
+  await addBot(kari, 'pager', bot);
+  assert.deepEqual(await post(bot, 'pager', 'alert'), Object.keys(ways));
+  await rename(eve, room, 'money');
+  await restart();
+  assert.deepEqual(await post(bot, 'pager', 'alert'), Object.keys(ways));
+  assert.deepEqual(await post(bot, 'wages', 'secret'), []);
+  await must(node, `DELETE /api/rooms/pager/members/${bot.name}`, kari);
+  assert.deepEqual(await post(bot, 'pager', 'alert'), []);
+});
+
+test('an administrator ends the refusal after a deletion or a later twin', limit, async () => {
+  const bot = await newBot();
+  await create(eve, 'disks');
+  await createPrivate(eve, 'disks', bot);
+  await remove(kari, await createPrivate(kari, 'gone', bot));
+  await create(eve, 'fans');
+  for (const name of ['disks', 'fans']) {
+    assert.deepEqual(await post(bot, name, 'alert'), []);
+    await addBot(kari, name, bot);
+    assert.deepEqual(await post(bot, name, 'alert'), Object.keys(ways));
+  }
+});
+
+test('public:NAME reaches a private room\'s twin, which never gets its alerts', limit, async () => {
+  for (const way of Object.keys(ways)) {
+    const bot = await newBot(), name = `twin-${way}`, room = await createPrivate(kari, name, bot);
+    assert.deepEqual(await post(bot, name, 'secret', ['url']), ['url']);
+    await create(eve, name);
+    assert.deepEqual(await post(bot, `public:${name}`, 'open', [way]), [way]);
+    const { channel, ts } = (await ways.slack(bot.token, `public:${name}`, 'first')).value;
+    await must(node, 'POST /api/chat.update', bot.token, { channel, ts, text: 'second' });
+    await addBot(kari, name, bot);
+    assert.deepEqual(await post(bot, name, 'secret'), byTitle);
+    await rename(kari, room, `former ${name}`);
+    if (way === 'api') await restart();
+    assert.deepEqual(await post(bot, name, 'secret'), []);
+    assert.deepEqual(await texts(eve, name), ['open', 'second']);
+  }
+});
+
+test('a bare @everyone in an attachment mentions nobody without link_names', limit, async () => {
+  const bot = await newBot(), channel = await create(kari, 'issues');
+  const mentions = async () => (await must(node, 'GET /api/me/unread', kari))
+    .rooms.find(one => one.room === channel)?.mentions;
+  const send = (text, more) => must(node, 'POST /api/chat.postMessage', bot.token,
+    { channel, attachments: [{ text }], ...more });
+  for (const text of ['cc @everyone', '@ALL.', '*@channel*', '` @all', '＠all', '@all/x', '@all日本'])
+    await send(text, { link_names: 0 });
+  await send('<!channel> loud');
+  await send('@everyone loud', { link_names: 1 });
+  await send('@all loud', { text: '@all loud' });
+  await send('@kari loud');
+  await until('the last mention', async () => await mentions() >= 4);
+  assert.equal(await mentions(), 4);
+});
+
 test('a person\'s name never admits other people', limit, async () => {
   const people = { sam: 'Samuel', lee: 'Leonie', slee: 'Sam Lee', lsam: 'Lee, Sam', pn: 'Priya' };
   for (const [login, name] of [...Object.entries(people), ['priya', 'P. Patel']])
@@ -202,8 +278,8 @@ test('a person who types a name that two rooms have gets the choice', limit, asy
   for (const href of [`/${room}`, '/bonus']) assert.ok(html.includes(`class="to-room" href="${href}"`), href);
 });
 
-/* Kari's private rooms get tools, which keep their address for ever. Eve, an administrator, is in
- * none of them. She makes rooms with the same names, and adds the bots. */
+/* Kari's private rooms get tools, which keep their address for ever. Eve is in none of them. She
+ * makes rooms with the same names, and adds the bots. She is an administrator only to delete. */
 async function play(seed) {
   let state = seed;
   const below = count => Math.floor((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32 * count);
@@ -238,7 +314,11 @@ async function play(seed) {
     async () => foreign.push(await attempt(eve, 'POST /api/rooms', { name: pick(names), private: below(2) === 0, members: [pick(bots).name] }) ?? pick(names)),
     ([by, room]) => attempt(by, `PATCH /api/rooms/${room}`, { name: pick(names) }),
     ([by, room]) => attempt(by, `PATCH /api/rooms/${room}`, { archived: below(2) === 0 }),
-    ([by, room]) => attempt(by, `POST /api/rooms/${room}/delete`, { confirm: true }),
+    async ([by, room]) => {
+      await setRole('admin');
+      await attempt(by, `POST /api/rooms/${room}/delete`, { confirm: true });
+      await setRole('member');
+    },
     ([by, room]) => attempt(by, `${pick(['PUT', 'PUT', 'DELETE'])} /api/rooms/${room}/members/${pick(bots).name}`),
     async () => {
       const bot = pick(bots);

@@ -162,7 +162,11 @@ void call_add_room(struct slack_call *call)
     struct slice key = buf_slice(&call->post.room), typed = call_text(call, "channel");
     const struct room_card *card = catalog_find(call->ctx->catalog, key);
     bool is_imported = card != NULL && slice_equal(card->state.slack_id, typed);
-    json_add_text(call->answer, "channel", is_imported ? typed : key);
+    /* The tool uses the result to change its message, so it must not lead to a private room. */
+    struct bot_query query = {.bot = call->post.bot.id, .name = key};
+    bool is_taken = !room_is_private(key) &&
+                    bot_rooms_choose(call->post.thread->bot_rooms, &query) == BOT_CHOICE_PRIVATE;
+    json_add_text(call->answer, "channel", is_imported || is_taken ? typed : key);
 }
 
 void call_add_ts(struct slack_call *call, const char *key, uint64_t number, int64_t at_ms)

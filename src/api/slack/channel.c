@@ -4,10 +4,11 @@
 #include "api/slack/post.h"
 #include "base/ascii.h"
 #include "base/text.h"
-#include "chat/bot_rooms.h"
 #include "chat/room_rules.h"
 #include "node/worker/history.h"
+#include "node/worker/submit.h"
 
+enum { RENAMINGS_MAX = 3 };
 enum { ID_MIN = 9, ID_MAX = 13 };                         /* bytes */
 static const char of_people[] = "UWD", of_rooms[] = "CG"; /* the first letters of ids */
 
@@ -64,10 +65,30 @@ static enum channel_result take_private(struct buf *key, struct request_context 
     return result == CHANNEL_FOUND ? result : CHANNEL_CLOSED;
 }
 
+/* Gives a public room its own name again, and lets the request wait for that event. The reason is
+ * at bot_query.needs_renaming. An archived room takes neither that event nor the message. */
+static enum channel_result rename_first(struct buf *key, struct request_context *ctx,
+                                        struct slice name)
+{
+    struct principal principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    enum channel_result result = take_room(key, ctx, name, CHANNEL_TO_WRITE);
+    const struct room_card *card =
+        result == CHANNEL_FOUND ? catalog_find(ctx->catalog, buf_slice(key)) : NULL;
+    if (card != NULL && card->state.is_archived) return result;
+    buf_reset(key);
+    if (card != NULL && ctx->renamings++ < RENAMINGS_MAX) {
+        struct command command = {
+            .kind = EVENT_ROOM_RENAMED, .room = card->key, .text = card->name};
+        submit(ctx->thread, &principal, NULL, &(struct submission){.command = command});
+        ctx->has_waited = false;
+    }
+    return CHANNEL_UNDECIDED;
+}
+
 /* Another node may have made a room a moment ago, or added the bot to one. So only a name that the
  * bot has written to is decided without waiting for all events. */
-enum channel_result slack_channel_by_name(struct buf *key, struct request_context *ctx,
-                                          struct slice name, enum channel_use use)
+static enum channel_result find_by_name(struct buf *key, struct request_context *ctx,
+                                        struct slice name, enum channel_use use)
 {
     struct bot_query query = {.bot = ctx->caller.principal.id, .name = name};
     query.is_public = slice_take(&query.name, CHANNEL_PUBLIC);
@@ -88,10 +109,35 @@ enum channel_result slack_channel_by_name(struct buf *key, struct request_contex
         enum channel_result result = take_private(key, ctx, &query.room);
         return result == CHANNEL_FOUND || has_all ? result : CHANNEL_UNDECIDED;
     }
+    if (query.needs_renaming && !query.has_written && use != CHANNEL_TO_CHANGE)
+        return rename_first(key, ctx, query.name);
     if (choice == BOT_CHOICE_PUBLIC) return take_room(key, ctx, query.name, use);
     if (use == CHANNEL_TO_CHANGE && take_room(key, ctx, query.name, use) == CHANNEL_FOUND)
         return CHANNEL_FOUND;
     return choice == BOT_CHOICE_AMBIGUOUS ? CHANNEL_AMBIGUOUS : CHANNEL_CLOSED;
+}
+
+void slack_channel_warn(struct request_context *ctx, struct slice name, bool needs_public)
+{
+    struct bot_refused_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct bot_refused_msg){
+        .msg.kind = MSG_BOT_REFUSED, .bot = ctx->caller.principal.id, .needs_public = needs_public};
+    text_copy(msg->name, sizeof msg->name, name);
+    web_thread_to_domain(ctx->thread, &msg->msg);
+}
+
+static bool is_refusal(enum channel_result result)
+{
+    return result == CHANNEL_CLOSED || result == CHANNEL_AMBIGUOUS;
+}
+
+/* Only a message may create a room here. Other callers just look a name up, and lose nothing. */
+enum channel_result slack_channel_by_name(struct buf *key, struct request_context *ctx,
+                                          struct slice name, enum channel_use use)
+{
+    enum channel_result result = find_by_name(key, ctx, name, use);
+    if (use == CHANNEL_TO_CREATE && is_refusal(result)) slack_channel_warn(ctx, name, false);
+    return result;
 }
 
 enum channel_result slack_channel_find(struct buf *key, struct request_context *ctx,
@@ -103,8 +149,9 @@ enum channel_result slack_channel_find(struct buf *key, struct request_context *
     (void)slice_take(&channel, "#");
     const struct room_card *card = may_be_person ? NULL : catalog_find_slack(ctx->catalog, channel);
     if (card != NULL && !room_is_private(card->key)) return take_room(key, ctx, card->key, use);
-    enum channel_result result =
-        slack_channel_by_name(key, ctx, card != NULL ? card->key : channel, use);
+    enum channel_result result = find_by_name(key, ctx, card != NULL ? card->key : channel, use);
+    if (use != CHANNEL_TO_CHANGE && !may_be_person && is_refusal(result))
+        slack_channel_warn(ctx, channel, false);
     /* A private room may have had the id until it was deleted. */
     if (result == CHANNEL_MISSING && is_like_an_id(channel, of_rooms) &&
         has_slack_ids(ctx->catalog))

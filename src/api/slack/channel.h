@@ -2,11 +2,9 @@
  * chat/bot_rooms.h has the rules. */
 #pragma once
 #include "api/context.h"
+#include "chat/bot_rooms.h"
 
 struct post;
-
-/* Before a name, this says that the bot means a public room. */
-#define CHANNEL_PUBLIC "public:"
 
 enum channel_result {
     CHANNEL_FOUND,
@@ -39,6 +37,9 @@ enum channel_result slack_channel_direct(struct buf *key, struct request_context
  * a user or a direct conversation. The name of a room that exists, or of `room`, is neither. */
 enum channel_result slack_channel_check(struct request_context *ctx, struct slice channel,
                                         struct slice room);
+/* Warns administrators that the caller was refused for this name. `needs_public` is as in struct
+ * bot_refused_msg. The functions above do this for the messages that they refuse. */
+void slack_channel_warn(struct request_context *ctx, struct slice name, bool needs_public);
 /* An error message for a result other than CHANNEL_FOUND. */
 const char *slack_channel_explain(enum channel_result result);
 /* Appends the name of a channel that was not found, if it can be a room's and is not a token. */

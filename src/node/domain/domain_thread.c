@@ -33,6 +33,7 @@
 #include "node/domain/markers_keeper.h"
 #include "node/domain/projector.h"
 #include "node/domain/provider_watch.h"
+#include "node/domain/refused_bots.h"
 #include "node/domain/report_make.h"
 #include "node/domain/saved_times.h"
 #include "node/fatal.h"
@@ -105,6 +106,7 @@ struct domain_thread {
     struct catalog *catalog;
     struct projector projector;
     struct follower bot_scan; /* its owner is the struct bot_rooms */
+    struct refused_bots refused_bots;
     struct outgoing to_store, to_web[STATS_THREADS_MAX];
     struct command_msg *responses, **responses_last; /* for commands in the current raft entry */
     struct event_waits event_waits;
@@ -519,12 +521,22 @@ static void sync_cursors(struct domain_thread *domain)
 }
 
 /* Sends a new report to all web threads. Once a second it also moves the statistics on. */
+static void set_warnings(struct domain_thread *domain)
+{
+    struct member_warnings warnings = {.bots = ""};
+    memcpy(warnings.settings, domain->config->warnings, sizeof warnings.settings);
+    refused_bots_describe(warnings.bots, &domain->refused_bots, domain->bot_scan.owner,
+                          &domain->chat, uv_now(&domain->loop));
+    node_set_warnings(domain->node, &warnings);
+}
+
 static void send_report(struct domain_thread *domain, bool is_second)
 {
     if (domain->web_count == 0 || domain->node == NULL) return;
     send_files_view(domain);
     chat_update_catalog(&domain->chat);
     send_tables(domain, false); /* also the bots of data format 2, which change without an event */
+    set_warnings(domain);
 
     struct report_input input = {.config = domain->config,
                                  .is_open = domain->is_open,
@@ -871,6 +883,10 @@ static void on_msg(void *owner, struct msg *msg)
         webhooks_skip(domain->webhooks, skip->name, skip->number);
         break;
     }
+    case MSG_BOT_REFUSED:
+        refused_bots_add(&domain->refused_bots, (const struct bot_refused_msg *)msg,
+                         uv_now(&domain->loop));
+        break;
     case MSG_BACKUP_MADE:
         disk_space_note_backup(&domain->disk);
         if (domain->node != NULL) node_note_backup(domain->node, clock_wall_ms());

@@ -1,0 +1,59 @@
+#include "node/domain/refused_bots.h"
+
+#include "base/text.h"
+
+void refused_bots_add(struct refused_bots *bots, const struct bot_refused_msg *msg, uint64_t now_ms)
+{
+    struct refused_bot *chosen = bots->all;
+    for (struct refused_bot *one = bots->all; one < bots->all + REFUSED_BOTS_MAX; one++) {
+        bool is_same = sender_id_equal(&one->last.bot, &msg->bot);
+        if (is_same || one->until_ms < chosen->until_ms) chosen = one;
+        if (is_same) break;
+    }
+    *chosen = (struct refused_bot){.last = *msg, .until_ms = now_ms + REFUSED_KEPT_MS};
+}
+
+/* Returns false if the refusal has ended. The name may be a private room's title, so the line has
+ * it only if a public room has it, too. */
+static bool add_line(struct buf *out, const struct bot_refused_msg *refusal,
+                     struct bot_rooms *rooms, const struct chat *chat)
+{
+    const struct account *bot = accounts_find(chat->accounts, &refusal->bot);
+    struct bot_query query = {.bot = refusal->bot, .name = slice_from(refusal->name)};
+    query.is_public = slice_take(&query.name, CHANNEL_PUBLIC);
+    enum bot_choice choice = bot_rooms_choose(rooms, &query);
+    if (bot == NULL || bot->credentials_count == 0 || choice == BOT_CHOICE_PUBLIC) return false;
+    bool is_private = choice == BOT_CHOICE_PRIVATE && !refusal->needs_public;
+    if (is_private && account_membership(bot, &query.room) != NULL) return false;
+
+    LOCAL_BUF(name, ROOM_MAX);
+    const struct room_card *card =
+        room_name_add(&name, query.name) ? catalog_find(chat->catalog, buf_slice(&name)) : NULL;
+    buf_printf(out, "The bot %s was refused, because ", bot->login);
+    if (card == NULL)
+        buf_add(out, slice_of("the name that it uses"));
+    else
+        buf_printf(out, "#%.*s", (int)name.len, name.at);
+    buf_add(
+        out,
+        slice_of(
+            " may mean a private room. Give its tool the address in the right room's settings."));
+    if (is_private)
+        buf_add(out, slice_of(" A member must add the bot again."));
+    else if (query.can_be_cleared && card != NULL && slice_equal(card->name, buf_slice(&name)))
+        buf_add(
+            out,
+            slice_of(" Or, if it means the public room, an administrator adds the bot to that."));
+    buf_add_char(out, '\n');
+    return true;
+}
+
+void refused_bots_describe(char out[WARNINGS_SIZE], struct refused_bots *bots,
+                           struct bot_rooms *rooms, const struct chat *chat, uint64_t now_ms)
+{
+    LOCAL_BUF(lines, (size_t)REFUSED_BOTS_MAX * WARNINGS_SIZE);
+    for (struct refused_bot *one = bots->all; one < bots->all + REFUSED_BOTS_MAX; one++)
+        if (one->until_ms <= now_ms || !add_line(&lines, &one->last, rooms, chat))
+            *one = (struct refused_bot){.until_ms = 0};
+    text_copy(out, WARNINGS_SIZE, buf_slice(&lines));
+}

@@ -1,0 +1,22 @@
+/* The bots that this node has refused because a name may mean a private room (chat/bot_rooms.h).
+ * Most tools report no errors, so administrators get a warning. For the domain thread. */
+#pragma once
+#include "chat/bot_rooms.h"
+#include "chat/chat.h"
+#include "node/thread_messages.h"
+
+enum { REFUSED_BOTS_MAX = 4, REFUSED_KEPT_MS = 3 * 24 * 3600 * 1000 };
+
+struct refused_bots {
+    struct refused_bot {
+        struct bot_refused_msg last;
+        uint64_t until_ms; /* when it is forgotten; 0 = unused */
+    } all[REFUSED_BOTS_MAX];
+};
+
+/* Replaces this bot's last refusal, or else the oldest one. */
+void refused_bots_add(struct refused_bots *bots, const struct bot_refused_msg *msg,
+                      uint64_t now_ms);
+/* Writes a line for each bot that would still be refused, and forgets the others. */
+void refused_bots_describe(char out[WARNINGS_SIZE], struct refused_bots *bots,
+                           struct bot_rooms *rooms, const struct chat *chat, uint64_t now_ms);
