@@ -14,11 +14,13 @@ export class Paste {
       const { target: area, clipboardData: data } = event;
       if (event.defaultPrevented || !data || !(area instanceof HTMLTextAreaElement)) return;
       const html = data.getData("text/html"), plain = data.getData("text/plain");
-      if (!area.matches(".composer *, .sr") || !plain || !(html || plain.includes("\t"))) return;
+      const selected = area.value.slice(area.selectionStart, area.selectionEnd);
+      const mayChange = html || plain.includes("\t") || (selected && /^\s*\w+:\S/.test(plain));
+      if (!area.matches(".composer *, .sr") || !plain || !mayChange) return;
       if (Format.isInCode(area) || area.value[area.selectionStart - 1] === "`") return;
       const start = area.selectionStart, stop = new AbortController();
       area.addEventListener("input", () => {
-        const pending = this.pending = Paste.convert(area, start, html, plain)
+        const pending = this.pending = Paste.convert(area, start, { html, plain, selected })
           .catch(() => tell("Only the plain text was pasted, without links and formatting."))
           .then(() => { if (this.pending === pending) this.pending = null; });
       }, { once: true, signal: stop.signal });
@@ -27,8 +29,8 @@ export class Paste {
   }
 
   /** @param {HTMLTextAreaElement} area @param {number} start  of the text that was just pasted
-   * @param {string} html @param {string} plain */
-  static async convert(area, start, html, plain) {
+   * @param {import("./rare_paste.js").Pasted} pasted */
+  static async convert(area, start, pasted) {
     const before = area.value.slice(0, area.selectionEnd), path = location.pathname;
     /** @type {typeof import("./rare_paste.js")} */
     const { replacePasted } = await new Promise((resolve, reject) => {
@@ -37,6 +39,6 @@ export class Paste {
       setTimeout(reject, Paste.PATIENCE_MS);
     });
     if (path !== location.pathname) throw new Error("another room is open");
-    replacePasted(area, before, start, html, plain);
+    replacePasted(area, before, start, pasted);
   }
 }

@@ -12,12 +12,18 @@ import { Format } from "./format.js";
  * @property {boolean} [keepsSpace]  white space counts
  *
  * @typedef {Look & {text: string}} Run  a piece of a line
+ *
+ * @typedef {object} Pasted
+ * @property {string} html
+ * @property {string} plain
+ * @property {string} selected  the text that the paste has replaced
  */
 
 const HTML_MAX = 2_000_000; // characters
 const TABLE_MAX = 200_000;  // characters with their padding
 const DEPTH_MAX = 200;      // nested elements
 const UNDO_MAX = 8000;      // characters; longer text is inserted without undo, for speed
+const LABEL_MAX = 400;      // bytes, as in src/chat/markup/links.c
 const FENCE = "```";
 const BLOCKS = "p, div, li, ul, ol, dl, dt, dd, tr, table, pre, blockquote, section, article, " +
   "header, footer, figure, hr, h1, h2, h3, h4, h5, h6";
@@ -39,24 +45,55 @@ const widthOf = text => [...text.replace(/[\p{Mn}\p{Me}\p{Cf}]/gu, "")].reduce((
 /** The chat has no way to escape backticks. @param {string} code */
 const fenced = code => code.includes(FENCE) ? code : `${FENCE}\n${code}\n${FENCE}`;
 
+/** Is it a number, an amount or a date? @param {string} cell */
+const isNumeric = cell => /^[^\p{L}[\]{}]+$/u.test(cell);
+
+/** Returns the text of a <pre>, whose lines may be elements. @param {Element} pre */
+function codeOf(pre) {
+  for (const one of pre.querySelectorAll("br")) one.replaceWith("\n");
+  for (const line of pre.querySelectorAll("div, li")) {
+    const hasBreak = line.querySelector("div, li") || line.textContent?.endsWith("\n") ||
+      line.nextSibling?.nodeValue?.startsWith("\n");
+    if (!hasBreak) line.append("\n");
+  }
+  return pre.textContent?.trimEnd() ?? "";
+}
+
+/** Makes a row of each line if the cells have code. Other cells are put on one line.
+ * @param {(string | undefined)[]} row @param {boolean} hasPre */
+function splitRow(row, hasPre) {
+  const cells = Array.from(row, (cell = "") => cell.split("\n"));
+  if (!hasPre && !row.some(cell => /\n[ \t]/.test(cell ?? ""))) {
+    return [cells.map(lines => lines.filter(Boolean).join(" "))];
+  }
+  const height = cells.reduce((most, lines) => Math.max(most, lines.length), 0);
+  return Array.from({ length: height }, (_, y) => cells.map(lines => lines[y]));
+}
+
 /** A block of code with aligned columns. Columns of numbers are aligned on the right.
+ * Other cells keep their indentation, because they may be code beside its line numbers.
  * @param {(string | undefined)[][]} rows */
 function aligned(rows) {
   const count = rows.reduce((most, row) => Math.max(most, row.length), 0);
   if (count * rows.length > TABLE_MAX) throw new RangeError("too many cells");
-  const columns = Array.from({ length: count }, (_, i) => rows.map(row => row[i] ?? ""));
+  const all = Array.from({ length: count }, (_, i) => rows.map(row => row[i] ?? ""));
+  // Line numbers that a style sheet draws leave empty columns.
+  const used = all.slice(all.findIndex(cells => cells.some(Boolean)));
+  if (used.length === 1) return fenced(used[0].join("\n"));
+  const isRight = used.map(cells => {
+    const body = cells.slice(1).filter(Boolean);
+    return body.length > 0 && body.every(isNumeric);
+  });
+  const columns = used.map((cells, i) => cells.map(cell =>
+    isRight[i] ? cell.replace(/\s+/g, " ").trim() : cell.replaceAll("\t", "    ")));
   const widths = columns.map(cells => cells.reduce((most, one) => Math.max(most, widthOf(one)), 0));
   if (rows.length * widths.reduce((sum, one) => sum + one, 0) > TABLE_MAX) {
     throw new RangeError("too wide");
   }
-  const padded = columns.map((cells, i) => {
-    const body = cells.slice(1).filter(Boolean);
-    const isRight = body.length && body.every(cell => /^[^\p{L}]+$/u.test(cell));
-    return cells.map(cell => {
-      const gap = " ".repeat(widths[i] - widthOf(cell));
-      return isRight ? gap + cell : cell + gap;
-    });
-  });
+  const padded = columns.map((cells, i) => cells.map(cell => {
+    const gap = " ".repeat(widths[i] - widthOf(cell));
+    return isRight[i] ? gap + cell : cell + gap;
+  }));
   return fenced(rows.map((_, i) => padded.map(cells => cells[i]).join("  ").trimEnd()).join("\n"));
 }
 
@@ -67,7 +104,7 @@ function fromTabs(text) {
   const isTable = rows.length > 1 && rows[0].length > 1 && rows.some(([first]) => first) &&
     rows.every(row => row.length === rows[0].length) &&
     rows.some(row => row.filter(Boolean).length > 1);
-  return isTable ? aligned(rows.map(row => row.map(cell => cell.trim()))) : undefined;
+  return isTable ? aligned(rows.map(row => row.map(cell => cell.trimEnd()))) : undefined;
 }
 
 // ---- a line ----
@@ -131,9 +168,11 @@ function marked(runs, marks, before = "", after = "") {
 
 /** Collects the lines of a document, or of one table cell. */
 class Writer {
-  /** @param {Map<string, string>} classes  CSS by class name @param {boolean} [isCell] */
-  constructor(classes, isCell = false) {
+  /** @param {Map<string, string>} classes  CSS by class name
+   * @param {typeof MARKS} marks  that it may write @param {boolean} [isCell] */
+  constructor(classes, marks, isCell = false) {
     this.classes = classes;
+    this.marks = marks;
     this.isCell = isCell;
     /** @type {string[]} */
     this.lines = [];
@@ -153,8 +192,9 @@ class Writer {
 
   /** Ends the line. @param {boolean} [isBreak]  also if it is empty */
   endLine(isBreak) {
-    const { runs } = this, line = marked(runs, this.isCell ? MARKS.slice(0, 2) : MARKS).trimEnd();
+    const { runs } = this, line = marked(runs, this.marks).trimEnd();
     this.runs = [];
+    if (!line && this.isCell && (isBreak || runs.length)) return this.push(""); // it has a number
     if (!line) return void (isBreak && this.addGap());
     this.hasMarks ||= !!this.indent || this.isQuote || line !== plainOf(runs).trimEnd();
     this.push((this.item ?? this.indent) + line);
@@ -193,7 +233,8 @@ class Writer {
 
   /** @param {Element} element @param {(name: string) => string} style @param {Look} outer */
   static lookOf(element, style, outer) {
-    const weight = style("font-weight"), slant = style("font-style"), space = style("white-space");
+    const weight = style("font-weight"), slant = style("font-style");
+    const space = style("white-space-collapse") || style("white-space");
     return {
       href: (element.matches("a") && addressOf(element.getAttribute("href"))) || outer.href,
       isStruck: outer.isStruck || element.matches("s, del, strike") ||
@@ -203,7 +244,7 @@ class Writer {
         : outer.isBold || element.matches("b, strong, h1, h2, h3, h4, h5, h6"),
       isItalic: slant ? slant === "italic" : outer.isItalic || element.matches("i, em"),
       isCode: outer.isCode || element.matches("code, kbd, samp, tt"),
-      keepsSpace: space ? space.startsWith("pre") : outer.keepsSpace,
+      keepsSpace: space ? /^(pre|break)/.test(space) : outer.keepsSpace || element.matches("pre"),
     };
   }
 
@@ -239,6 +280,7 @@ class Writer {
     const hasGap = element.matches("p:not([class^=Mso]), h1, h2, h3") &&
       !/^0[a-z.0]*( |$)/.test(style("margin-top") || style("margin"));
     if (hasGap) this.addGap();
+    if (this.isCell && element.matches("pre")) return this.addBlock(codeOf(element));
     if (!this.isCell && this.addLiteral(element, look, depth)) return;
     this.beginItem(element, style("mso-list"), list);
     this.isQuote ||= element.matches("blockquote");
@@ -285,9 +327,10 @@ class Writer {
   /** Adds code or a table with data. Returns false for any other element.
    * @param {Element} element @param {Look} look @param {number} depth */
   addLiteral(element, look, depth) {
-    if (element.matches("pre")) {
-      for (const one of element.querySelectorAll("br")) one.replaceWith("\n");
-      const code = element.textContent?.trimEnd();
+    // Browsers copy the numbered lines inside a <pre> as a list with its style.
+    const isListing = element.matches("ol") && this.styleOf(element)("white-space") === "pre";
+    if ((isListing || element.matches("pre")) && !element.querySelector("td + td")) {
+      const code = codeOf(element);
       if (code) this.addBlock(fenced(code));
       return true;
     }
@@ -295,31 +338,55 @@ class Writer {
     if (!(element instanceof HTMLTableElement) || element.matches("[role=presentation]") ||
       element.querySelector("table")) return false;
     if (![...element.rows].some(row => row.cells.length > 1)) return false;
+    this.addTable([...element.rows], look, depth);
+    return true;
+  }
+
+  /** @param {HTMLTableRowElement[]} table @param {Look} look @param {number} depth */
+  addTable(table, look, depth) {
     /** @type {string[][]} */
-    const rows = [...element.rows].map(() => []);
+    const rows = table.map(() => []);
     let spanned = 0;
-    for (const [y, row] of [...element.rows].entries()) {
+    for (const [y, row] of table.entries()) {
       const rowLook = Writer.lookOf(row, this.styleOf(row), look);
       let x = 0;
       for (const cell of row.cells) {
-        const writer = new Writer(this.classes, true), height = cell.rowSpan || rows.length;
-        writer.addChildren(cell, Writer.lookOf(cell, this.styleOf(cell), rowLook), depth);
-        writer.endLine();
+        const height = cell.rowSpan || rows.length;
         while (rows[y][x] !== undefined) x++;
         for (const covered of rows.slice(y, y + height)) {
           if ((spanned += cell.colSpan) > TABLE_MAX) throw new RangeError("too many cells");
           for (let i = 0; i < cell.colSpan; i++) covered[x + i] = "";
         }
-        rows[y][x] = writer.text.replace(/\s+/g, " ").trim();
+        rows[y][x] = this.readCell(cell, rowLook, depth);
       }
     }
-    this.addBlock(aligned(rows));
-    return true;
+    // A selection that begins inside a row lacks the first cells of that row.
+    const missing = (rows[1]?.length ?? 0) - rows[0].length;
+    if (missing > 0 && !table[0].querySelector("th, [rowspan], [colspan]")) {
+      rows[0] = [...Array(missing), ...rows[0]];
+    }
+    const size = rows.reduce((sum, row) => sum + row.length * row.join("").split("\n").length, 0);
+    if (size > TABLE_MAX) throw new RangeError("too many lines");
+    const lines = rows.flatMap((row, y) => splitRow(row, !!table[y].querySelector("pre")));
+    this.addBlock(aligned(lines));
+  }
+
+  /** @param {Element} cell @param {Look} outer @param {number} depth */
+  readCell(cell, outer, depth) {
+    const text = cell.textContent ?? "", href = cell.querySelector("a")?.getAttribute("href") ?? "";
+    if (/#[Lln](\d+)$/.exec(href)?.[1] === text.trim()) return text.trim(); // a line number
+    const writer = new Writer(this.classes, MARKS.slice(0, 2), true);
+    const look = Writer.lookOf(cell, this.styleOf(cell), outer);
+    // The clipboard may lack the style that keeps a line's indentation.
+    look.keepsSpace ||= /^(\t| {2}).*\n?$/.test(text);
+    writer.addChildren(cell, look, depth);
+    writer.endLine();
+    return writer.text;
   }
 }
 
-/** @param {string} html */
-function fromHtml(html) {
+/** @param {string} html @param {typeof MARKS} marks */
+function fromHtml(html, marks) {
   /** @type {Map<string, string>} */
   const classes = new Map();
   // The page's policy forbids styles, also in a parsed document. So they are read as text.
@@ -333,7 +400,7 @@ function fromHtml(html) {
   }).join("").replace(/<[a-z][^<>]*>/gi, tag =>
     /^<(base|link|meta)\b/i.test(tag) ? "" : tag.replace(/\sstyle=/i, " data-css="));
   const { body } = new DOMParser().parseFromString(bare, "text/html");
-  const writer = new Writer(classes), [first] = body.children;
+  const writer = new Writer(classes, marks), [first] = body.children;
   // Editors colour their code, and make some of it bold.
   if (body.children.length === 1 && first.matches("div") &&
     writer.styleOf(first)("white-space") === "pre") return "";
@@ -342,18 +409,58 @@ function fromHtml(html) {
   return writer.hasMarks ? writer.text : undefined;
 }
 
+// ---- the place of the paste ----
+
+/** @type {Record<string, RegExp>} finds a mark that is still open at the end of a line */
+const OPEN = {
+  isStruck: /(^|[\s([{"'*_])~~(?!\s)[^~]*$/,
+  href: /\[[^[\]]*$/,
+  isBold: /(^|[\s([{"'~_])\*{2,3}(?![\s*])([^*]|\*(?!\*))*$/,
+  isItalic: /(^|[\s([{"'~])((\*|\*{3})(?!\s)[^*]*|\**_(?!\s)[^_]*)$/,
+};
+
+/** Returns the marks that can follow this start of a line. Code and a link's URL can have none.
+ * @param {string} line */
+function marksAfter(line) {
+  let isCode = false;
+  // A backtick after a letter is an apostrophe.
+  const CODE = /(?<![\p{sc=Latin}\d`])(`{2,}|`(?!\s))(?!`).*?(\1|$)/gu;
+  const rest = line.replace(CODE, (_code, _open, close) => {
+    isCode = !close;
+    return "code";
+  });
+  if (isCode || /\]\([^\s()]*$/.test(rest)) return [];
+  return MARKS.filter(([key]) => !OPEN[key]?.test(rest));
+}
+
+/** Returns a link whose label is the selected words, or undefined if they cannot be one.
+ * @param {Pasted} pasted @param {string} line  up to the selection */
+function labelled({ plain, selected }, line) {
+  const href = !/\s/.test(plain.trim()) && addressOf(plain), label = selected.trim();
+  // A URL that is pasted over another one, or over a part of it, replaces it.
+  const hasAddress = /:\/\/|\bwww\.|\S@\S/i.test(line.split(/\s/).at(-1) + selected);
+  if (!href || !label || hasAddress || label.includes("\n")) return undefined;
+  const fits = new TextEncoder().encode(label).length <= LABEL_MAX;
+  return selected.replace(label, () => fits ? `[${label}](${href})` : `${label} ${href}`);
+}
+
 /** Returns the text with marks, or undefined if the plain text says as much.
- * Throws a RangeError if it is too large. @param {string} html @param {string} plain */
-function convert(html, plain) {
+ * Throws a RangeError if it is too large.
+ * @param {Pasted} pasted @param {string} line  the text before it on its line */
+function convert(pasted, line) {
+  const { html, plain } = pasted, marks = marksAfter(line);
+  if (!marks.length) return undefined;
+  const link = marks.some(([key]) => key === "href") && labelled(pasted, line);
+  if (link) return link;
   if (html.length > HTML_MAX) throw new RangeError("too long");
-  return ((html ? fromHtml(html) : undefined) ?? fromTabs(plain)) || undefined;
+  return ((html ? fromHtml(html, marks) : undefined) ?? fromTabs(plain)) || undefined;
 }
 
 /** Replaces the plain text that the browser has pasted. Throws if that is not possible.
  * @param {HTMLTextAreaElement} area @param {string} before  its text up to the end of the paste
- * @param {number} start  of the paste @param {string} html @param {string} plain */
-export function replacePasted(area, before, start, html, plain) {
-  let text = convert(html, plain);
+ * @param {number} start  of the paste @param {Pasted} pasted */
+export function replacePasted(area, before, start, pasted) {
+  let text = convert(pasted, before.slice(0, start).split("\n").at(-1) ?? "");
   if (!text) return;
   const { value, selectionStart, selectionEnd } = area, end = before.length;
   if (!area.isConnected || !value.startsWith(before)) throw new Error("the text has changed");

@@ -145,6 +145,78 @@ group('pasting', () => {
     }
   });
 
+  test('code that is copied beside line numbers keeps its indentation', limit, async () => {
+    const code = ['if ok:', '    run("a  b")', '', '', 'stop()'];
+    const numbered = code.map((line, i) => `${i + 1}  ${line}`.trimEnd());
+    const each = write => code.map((line, i) => write(line, i + 1)).join('');
+    const table = number =>
+      `<table>${each((line, n) => `<tr><td>${number(n)}<td class=code>${line}`)}</table>`;
+    const divs = each(line => `<div>${(line || ' ').replaceAll(' ', '&nbsp;')}</div>`);
+    const pages = [
+      [table(() => ''), code, '.code'],
+      [table(() => ''), code],
+      [table(n => n), ['   if ok:', ...numbered.slice(1)], '.code'],
+      [table(n => `<a href="https://a.example/a.py#L${n}">${n}</a>`), numbered],
+      [`<table><td><pre>1\n2\n3\n4\n5</pre><td><pre>${code.join('\n')}</pre></table>`, numbered],
+      [`<table><td>${each((_, n) => `<div>${n}</div>`)}<td>${divs}</table>`, numbered],
+      [`<pre>${table(() => '')}</pre>`, code],
+      [`<pre><ol>${each(line => `<li>${line}</li>`)}</ol></pre>`, code],
+    ];
+    const tab = await visit(`/${room}`), source = await tab.context.newPage();
+    for (const [html, lines, first = 'body'] of pages) {
+      await source.setContent(`<style>.code { white-space: pre }</style>${html}`);
+      await source.locator(first).first().evaluate(start =>
+        getSelection().setBaseAndExtent(start, 0, document.body, 1));
+      await source.keyboard.press('Control+c');
+      await tab.box.fill('');
+      await tab.page.keyboard.press('Control+v');
+      await becomes(() => tab.text, fenced(...lines));
+    }
+    // The output of `cat -n`, and a clipboard without styles.
+    for (const data of [[each((line, n) => `     ${n}\t${line}\n`)], ['plain', table(n => n)]]) {
+      await tab.box.fill('');
+      await paste(tab, ...data);
+      await becomes(() => tab.text, fenced(...numbered));
+    }
+    await tab.page.keyboard.press('Enter');
+    await tab.page.locator('#messages pre').waitFor();
+    await look(tab, 'listing');
+  });
+
+  const url = 'https://tea.example/plan', titled = `<a href="${url}">The plan</a>`;
+  // Each case has the box with its «selection», the message, and the clipboard.
+  for (const [title, cases] of Object.entries({
+    'a URL over selected words makes them its label': [
+      ['Read «our plan »now', `Read [our plan](${url}) now`, url],
+      ['**«$& more»**', `**[$& more](${url})**`, url, titled],
+      ['See «https://old.example/»', `See ${url}`, url],
+      ['[plan](«here»)', `[plan](${url})`, url],
+      ['`curl «URL»`', `\`curl ${url}\``, url],
+      ['Use «that»', 'Use std::map', 'std::map'],
+    ],
+    'marks that are open are not nested': [
+      ['`(«»)`', '`(make)`', 'make', '<code>make</code>'],
+      ['``a ` «»``', '``a ` make``', 'make', '<code>make</code>'],
+      ['[plan](«»)', `[plan](${url})`, url, titled],
+      [`[«»](${url})`, `[The plan](${url})`, 'The plan', titled],
+      ['**Do «»**', '**Do ~~not~~ go**', 'not go', '<b><s>not</s> go</b>'],
+      ['~~_«»_~~', '~~_old_~~', 'old', '<s><i>old</i></s>'],
+      ['it`s `a` **b** [c] 2 * «»', 'it`s `a` **b** [c] 2 * ***d***', 'd', '<b><i>d</i></b>'],
+    ],
+  })) {
+    test(title, limit, async () => {
+      const tab = await visit(`/${room}`);
+      for (const [typed, wanted, plain, html] of cases) {
+        await tab.box.fill(typed.replace(/[«»]/g, ''));
+        await tab.box.evaluate((area, range) => area.setSelectionRange(...range),
+          [typed.indexOf('«'), typed.indexOf('»') - 1]);
+        await paste(tab, plain, html);
+        await tab.page.keyboard.press('Enter');
+        await becomes(async () => (await stored()).at(-1)?.text, wanted);
+      }
+    });
+  }
+
   test('a message that is copied from the chat keeps its marks', limit, async () => {
     const text = '~~old~~ [plan](https://tea.example/long)\n- a\n  - b\n7. c\n2. d';
     await write('Kari', room, text);
