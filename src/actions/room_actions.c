@@ -194,9 +194,9 @@ static struct slice take_room_name(struct task *task, bool is_private)
     LOCAL_BUF(normal, ROOM_MAX);
     if (room_name_add(&normal, name) && !text_has_unseen(buf_slice(&normal)))
         name = arena_keep(&task->texts, buf_slice(&normal));
-    else if (normal.len == 0 && text_room(&normal, name))
-        task_fail(task, 422, chat_rejection_code(CHAT_ROOM_INVALID), "name",
-                  "That name is reserved, because one of Live Tea's own addresses has it.");
+    else if (room_name_is_reserved(name))
+        task_fail(task, 422, chat_rejection_code(CHAT_ROOM_RESERVED), "name",
+                  chat_rejection_message(CHAT_ROOM_RESERVED));
     else
         task_reject(task, CHAT_ROOM_INVALID);
     return name;

@@ -103,7 +103,9 @@
     X(CHAT_NEEDS_PROVIDER, 403, "needs_provider",                                                  \
       "This chat requires single sign-on, so a password is not enough.")                           \
     X(CHAT_NEEDS_FACTOR, 403, "needs_factor",                                                      \
-      "This chat requires a second factor. Sign in with a browser to set one up.")
+      "This chat requires a second factor. Sign in with a browser to set one up.")                 \
+    X(CHAT_ROOM_RESERVED, 422, "invalid_room", /* never sent to another node */                    \
+      "That name is reserved, because one of Live Tea's own addresses has it.")
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -42,6 +42,12 @@ bool room_key_add(struct buf *out, struct slice typed)
     return true;
 }
 
+bool room_name_is_reserved(struct slice typed)
+{
+    LOCAL_BUF(name, ROOM_MAX);
+    return text_room(&name, typed) && is_reserved(buf_slice(&name));
+}
+
 void room_key_add_private(struct buf *out, const struct room_id *id)
 {
     buf_add_char(out, '~');

@@ -50,6 +50,8 @@ bool room_key_lawful(struct slice key);
 bool room_name_add(struct buf *out, struct slice typed);
 /* The same, but also accepts the key of a private room. */
 bool room_key_add(struct buf *out, struct slice typed);
+/* Is it a valid name, but one that room_name_add refuses? */
+bool room_name_is_reserved(struct slice typed);
 void room_key_add_private(struct buf *out, const struct room_id *id);
 /* Appends a name or title in a form for comparing: "#Legal Cases" becomes "legal-cases". */
 void room_name_fold(struct buf *out, struct slice name);

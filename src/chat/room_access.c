@@ -17,6 +17,7 @@ struct room_access *room_access_new(const struct accounts *accounts, const struc
 
 enum chat_rejection room_access_refusal(const struct accounts *accounts, struct slice typed)
 {
+    if (room_name_is_reserved(typed)) return CHAT_ROOM_RESERVED;
     return accounts_enabled(accounts) && room_is_private(typed) ? CHAT_NO_ROOM : CHAT_ROOM_INVALID;
 }
 

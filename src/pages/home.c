@@ -143,13 +143,14 @@ static void open_room(struct live *live, struct home_model *model, const struct 
 {
     LOCAL_BUF(room, ROOM_MAX);
     LOCAL_BUF(path, 3 * ROOM_MAX + 1);
-    if (room_name_add(&room, params_get(params, "room"))) {
+    struct slice typed = params_get(params, "room");
+    if (room_name_add(&room, typed)) {
         side_add_path(&path, buf_slice(&room));
         model->room_state = ROOM_IDLE;
         live_navigate(live, buf_slice(&path));
     } else {
         model->room_state = ROOM_INVALID;
-        model->rejection = CHAT_ROOM_INVALID;
+        model->rejection = room_name_is_reserved(typed) ? CHAT_ROOM_RESERVED : CHAT_ROOM_INVALID;
     }
 }
 

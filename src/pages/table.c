@@ -27,6 +27,7 @@ static int hint_of(struct slice query)
         struct slice field = slice_cut(&query, '&');
         if (!slice_take(&field, "e=")) continue;
         if (slice_is(field, "unknown")) return HINT_UNKNOWN;
+        if (slice_is(field, "reserved_room")) return CHAT_ROOM_RESERVED; /* it shares its code */
         for (size_t i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
             if (slice_is(field, chat_rejection_code(rejections[i]))) return (int)rejections[i];
         }

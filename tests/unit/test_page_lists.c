@@ -291,6 +291,7 @@ static void a_room_is_opened_by_its_name(void **state)
     event("open_room", "room=Tea%20%26%20Cake");
     assert_true(sent_has("That is not a valid name for a room."));
     event("open_room", "room=Api");
+    assert_true(sent_has("That name is reserved"));
     assert_false(sent_has("live_redirect"));
     event("open_room", "room=My%20Room");
     assert_true(sent_has("\"live_redirect\":{\"to\":\"/my-room\",\"kind\":\"push\"}"));
