@@ -443,12 +443,13 @@ static int open_history(struct server *server, struct errmsg *errmsg)
 static int open_data(struct server *server, struct errmsg *errmsg)
 {
     const struct config *config = server->config;
-    int rv = data_dir_open(&server->dir, config->node.data_dir, config->node.name, errmsg);
+    bool joins = config->cluster.join[0] != '\0';
+    int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
+    if (rv == 0) rv = data_dir_open(&server->dir, config->node.data_dir, config->node.name, errmsg);
     if (rv == ERR_FORMAT) end_damaged(server, errmsg->text);
     if (rv == 0) rv = data_dir_check_user(&server->dir, errmsg);
     if (rv != 0) return rv;
 
-    bool joins = config->cluster.join[0] != '\0';
     bool is_alone = config->cluster.peers_count == 0 && !joins;
     rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
                   : secret_read(&server->secret, config->node.secret_file, errmsg);

@@ -6,9 +6,12 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/mem.h"
 #include "chat/command.h"
 #include "config/config.h"
 #include "config/settings.h"
+
+enum { ERRORS_MAX = 4096 };
 
 const char *data_problem(const char *section, const char *key, const char *value)
 {
@@ -28,6 +31,22 @@ static int check_as(const struct args *args, const char *option, const char *sec
     return problem == NULL ? 0 : args_error(args, "--%s '%s': %s", option, value, problem);
 }
 
+/* The setting's own default is not taken: it depends on where and how the node is started. */
+static void take_own_dir(struct data_options *options)
+{
+    struct config_input input = {.environment = options->args->cli->environment};
+    struct config *config = mem_new(sizeof *config);
+    LOCAL_BUF(errors, ERRORS_MAX); /* those in other settings do not matter here */
+    (void)config_load(config, &input, &errors, &errors);
+    bool is_invalid = slice_contains(buf_slice(&errors), "[node] data_dir") ||
+                      slice_contains(buf_slice(&errors), "LIVETEA_NODE_DATA_DIR");
+    if (!is_invalid && config_source_of(config, "node.data_dir") != CONFIG_DEFAULT) {
+        snprintf(options->own_dir, sizeof options->own_dir, "%s", config->node.data_dir);
+        options->data_dir = options->own_dir;
+    }
+    mem_free(config);
+}
+
 int data_options_read(const struct args *args, const char *file, struct data_options *options)
 {
     *options = (struct data_options){.args = args,
@@ -42,6 +61,7 @@ int data_options_read(const struct args *args, const char *file, struct data_opt
                                      .without_files = args_has(args, "without-files"),
                                      .dry_run = args_has(args, "dry-run")};
     if (args->cli->keep_reserves != NULL) args->cli->keep_reserves(args->cli->environment, NULL);
+    if (options->data_dir == NULL && !options->dry_run) take_own_dir(options);
     if (options->data_dir == NULL)
         return options->dry_run ? 0
                                 : args_error(args, "which directory? Name it with --data-dir DIR");

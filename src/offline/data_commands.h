@@ -7,11 +7,18 @@
 #pragma once
 #include "base/limits.h"
 #include "cli/cli.h"
+#include "config/config.h"
 #include "store/data_dir.h"
 
 extern const struct cli_command verify_command, restore_command, recover_command;
 
 enum { DATA_NOT_USABLE = 3 };
+
+#define DATA_DIR_ROW(text)                                    \
+    {                                                         \
+        .name = "data-dir", .argument = "DIR",                \
+        .help = text " Default: node.data_dir, if it is set." \
+    }
 
 struct data_options {
     const struct args *args;
@@ -21,6 +28,7 @@ struct data_options {
     const char *files_dir; /* the node's own */
     const char *people, *backup;
     bool incomplete, without_files, dry_run;
+    char own_dir[CONFIG_PATH_MAX + 1]; /* node.data_dir, which data_dir may point to */
 };
 
 /* Takes and checks the options; `file` is the word that names the input, or NULL. Returns 0, or

@@ -27,7 +27,7 @@
 enum { PATH_SIZE = 512, BATCH_EVENTS = 16 * 1024, ASIDE_MAX = 1000 };
 
 static const struct option_spec recover_options[] = {
-    {.name = "data-dir", .argument = "DIR", .help = "The data directory of the node that is left."},
+    DATA_DIR_ROW("The data directory of the node that is left."),
     {.name = "yes", .help = "Do not ask for confirmation."},
     DATA_FILES_ROW(" They replace missing and damaged ones."),
     DATA_FILES_DIR_ROW};
@@ -351,7 +351,7 @@ static int run_recover(const struct args *args)
 
 const struct cli_command recover_command = {
     .name = "recover",
-    .arguments = "--data-dir DIR [--files DIR] [--yes]",
+    .arguments = "[--data-dir DIR] [--files DIR] [--yes]",
     .summary = "starts a new cluster with the files of one node",
     .help =
         "The last resort, when the majority of a cluster is lost for good. Choose the survivor\n"

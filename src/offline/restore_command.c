@@ -8,9 +8,7 @@
 #include "offline/fresh_dir.h"
 
 static const struct option_spec restore_options[] = {
-    {.name = "data-dir",
-     .argument = "DIR",
-     .help = "The directory to create. It must be empty or missing."},
+    DATA_DIR_ROW("The directory to create. It must be empty or missing."),
     {.name = "node-name",
      .argument = "NAME",
      .help = "The node's name. Default: as in the backup."},
@@ -92,7 +90,7 @@ static int run_restore(const struct args *args)
 
 const struct cli_command restore_command = {
     .name = "restore",
-    .arguments = "FILE --data-dir DIR [--node-name NAME] [--files DIR] [--without-files]",
+    .arguments = "FILE [--data-dir DIR] [--node-name NAME] [--files DIR] [--without-files]",
     .summary = "creates the data directory of a new one-node cluster from a backup",
     .help =
         "FILE is a file of `livetea backup`; - is standard input. The whole file is checked.\n"

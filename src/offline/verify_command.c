@@ -24,7 +24,7 @@
 enum { PATH_SIZE = 512 };
 
 static const struct option_spec verify_options[] = {
-    {.name = "data-dir", .argument = "DIR", .help = "The node's data directory."},
+    DATA_DIR_ROW("The node's data directory."),
     {.name = "rebuild", .help = "Make the derived tables again from the events, then check."},
     DATA_FILES_ROW(" They replace missing and damaged ones."),
     {.name = "without-files", .help = "Do not check uploaded files."},
@@ -394,7 +394,7 @@ static int run_verify(const struct args *args)
 
 const struct cli_command verify_command = {
     .name = "verify",
-    .arguments = "--data-dir DIR [--rebuild] [--files DIR] [--without-files]",
+    .arguments = "[--data-dir DIR] [--rebuild] [--files DIR] [--without-files]",
     .summary = "checks all files of a stopped node",
     .help =
         "Checks all events, the tables that follow from them, and the raft log with its metadata\n"

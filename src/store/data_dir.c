@@ -5,7 +5,10 @@
 #include <fcntl.h>
 #include <fts.h>
 #include <inttypes.h>
+#include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -304,6 +307,29 @@ int data_dir_open(struct data_dir *dir, const char *path, const char *node, stru
 fail:
     data_dir_close(dir);
     return rv;
+}
+
+static bool has_file(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+    int len = snprintf(path, sizeof path, "%s/%s", dir, name);
+    return len < (int)sizeof path && access(path, F_OK) == 0;
+}
+
+int data_dir_check_parents(const char *path, struct errmsg *errmsg)
+{
+    char copy[PATH_SIZE], parent[PATH_MAX];
+    if (has_file(path, "VERSION")) return 0;
+    snprintf(copy, sizeof copy, "%s", path);
+    if (realpath(path, parent) == NULL && realpath(dirname(copy), parent) == NULL) return 0;
+    for (char *slash; (slash = strrchr(parent, '/')) != NULL; *slash = '\0') {
+        if (!has_file(parent, "VERSION") || !has_file(parent, "history/data.mdb")) continue;
+        return errmsg_fail(errmsg, ERR_DATA,
+                           "a new chat cannot begin inside the data directory %s. To start the "
+                           "chat that is there, set node.data_dir to it instead of %s",
+                           parent, path);
+    }
+    return 0;
 }
 
 bool data_dir_is_used(const char *path, char node[NODE_NAME_MAX + 1])

@@ -59,6 +59,10 @@ struct data_dir {
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg);
 void data_dir_close(struct data_dir *dir);
 
+/* Returns ERR_DATA if `path` has no VERSION yet, and lies inside another data directory. A new chat
+ * there would hide the one that its operator has restored. Creates nothing. */
+int data_dir_check_parents(const char *path, struct errmsg *errmsg);
+
 /* Has a node become a member in this directory? Also true if VERSION is damaged. Takes no lock.
  * If so, sets `node` to its name, perhaps to an empty one. `node` may be NULL. */
 bool data_dir_is_used(const char *path, char node[NODE_NAME_MAX + 1]);
