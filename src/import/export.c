@@ -387,6 +387,11 @@ void export_close(struct slack_export *source)
     }
 }
 
+bool export_is_tied(const struct slack_export *a, const struct slack_export *b)
+{
+    return a->last_us == b->last_us;
+}
+
 struct slack_export *export_older(const struct slack_export *source)
 {
     return source->older;

@@ -41,6 +41,8 @@ struct export_entry {
 int export_open(struct slack_export **list, const char *path, struct errmsg *errmsg);
 /* Closes a whole list. Accepts NULL. */
 void export_close(struct slack_export *source);
+/* Do both end with a message of the same time? Then either may be the newer one. */
+bool export_is_tied(const struct slack_export *a, const struct slack_export *b);
 /* The next one in the list, or NULL. */
 struct slack_export *export_older(const struct slack_export *source);
 

@@ -71,6 +71,8 @@ struct turn {             /* one export */
     struct table folders; /* each value is a room's place + 1 */
     size_t end;           /* its items of the spool have a lower `order` */
     bool is_current;      /* it reaches import.imported_ms, so its lists are not out of date */
+    int64_t last_ms;      /* the time of its newest item in the spool */
+    const struct slack_export *source;
 };
 
 /* A fact about the backup is a number. 0 = there is no such fact. */
@@ -113,6 +115,7 @@ struct import {
     struct past past;
     struct table facts[FACTS]; /* about the backup: see known.c */
     int64_t imported_ms;       /* the time of the backup's newest message from Slack, or 0 */
+    int64_t later_ms; /* the time of the first message after imported_ms that was added, or 0 */
 
     struct fresh_dir *dir; /* NULL in a dry run */
     struct chat *chat;     /* takes the next event: first past.chat, then that of the new history */
@@ -141,8 +144,11 @@ bool known_take_account(struct person *person, const struct account *account);
 void known_take_room(struct import *import, struct room *room, struct slice key);
 /* Looks for the room by its Slack id. */
 void known_find_room(struct import *import, struct room *room);
-/* Sets each export's is_current and each room's last_ms. Needs a spool that is not sorted yet. */
+/* Sets each export's is_current, and each last_ms. Needs a spool that is not sorted yet. */
 void known_date_exports(struct import *import);
+/* Has this export added a later message than all earlier imports? Only that proves that its lists
+ * are newer than theirs. Call it after replay_messages. */
+bool known_is_newer(const struct import *import, size_t turn);
 /* Finds the rooms that release 0.3.0 has imported by their messages. Needs a sorted spool. */
 int known_match_rooms(struct import *import);
 
@@ -183,6 +189,9 @@ struct room *rooms_find(const struct import *import, struct slice id);
 struct room *rooms_find_folder(const struct import *import, struct slice folder);
 /* Counts and names a room that is left out. */
 void room_leave_out(struct import *import, const struct room *room, enum reason reason);
+/* Adds the warning "PERSON `what` #ROOM: `why`". */
+void room_warn(struct import *import, const struct room *room, const struct person *person,
+               const char *what, const char *why);
 bool room_has_member(const struct room *room, const struct person *person);
 bool room_lists_pin(const struct room *room, int64_t at_us);
 void room_note_writer(struct room *room, struct person *writer);

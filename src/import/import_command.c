@@ -15,9 +15,7 @@
 #define PEOPLE_NAME "people.tsv"
 
 static const struct option_spec import_options[] = {
-    {.name = "data-dir",
-     .argument = "DIR",
-     .help = "The directory to create. It must be empty or missing."},
+    DATA_DIR_ROW("The directory to create. It must be empty or missing."),
     {.name = "node-name",
      .argument = "NAME",
      .help = "The node's name. Default: LIVETEA_NODE_NAME, else the host's."},
@@ -51,6 +49,7 @@ static int take_turns(struct import *import, int (*step)(struct import *import))
         if (import->turn == EXPORTS_MAX)
             return errmsg_fail(&import->errmsg, ERR_TOO_LARGE, "at most %d exports fit",
                                (int)EXPORTS_MAX);
+        import->turns[import->turn].source = import->source;
         rv = step(import);
         import->source = export_older(import->source);
     }
@@ -254,7 +253,7 @@ static int run_import(const struct args *args)
 
 const struct cli_command import_any_command = {
     .name = "import",
-    .arguments = "FILE | slack EXPORT... --data-dir DIR [options]",
+    .arguments = "FILE | slack EXPORT... [--data-dir DIR] [options]",
     .summary = "creates the data directory of a new cluster from NDJSON or Slack",
     .help =
         "FILE has one event a line, from number 1 on, as 'livetea export' writes them; - is\n"

@@ -95,15 +95,20 @@ void known_date_exports(struct import *import)
 {
     size_t next = 0;
     for (struct turn *turn = import->turns; turn < import->turns + EXPORTS_MAX; turn++) {
-        turn->is_current = import->imported_ms == 0;
         for (; next < turn->end; next++) {
             const struct spool_item *item = &import->spool.items[next];
             struct room *room = import->rooms[item->room];
             int64_t at_ms = item->at_us / 1000;
             if (at_ms > room->last_ms) room->last_ms = at_ms;
-            turn->is_current |= at_ms >= import->imported_ms;
+            if (at_ms > turn->last_ms) turn->last_ms = at_ms;
         }
+        turn->is_current = turn->last_ms >= import->imported_ms;
     }
+}
+
+bool known_is_newer(const struct import *import, size_t turn)
+{
+    return import->later_ms != 0 && import->turns[turn].last_ms >= import->later_ms;
 }
 
 /* ---- people and rooms ---- */

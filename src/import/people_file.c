@@ -14,7 +14,7 @@
 #include "base/text.h"
 #include "import/import.h"
 
-enum { PEOPLE_FILE_MAX = 32 * 1024 * 1024 };
+enum { PEOPLE_FILE_MAX = 32 * 1024 * 1024, FIRST_LINE_MAX = 4096 };
 
 enum column { SLACK_ID, LOGIN, ROLE, ACTIVE, PROXY_LOGIN, NAME, IN_SLACK, SAME_AS, COLUMNS };
 static const char *const headings[COLUMNS] = {"slack_id",    "login", "role",     "active",
@@ -226,6 +226,54 @@ static const char *take_line(struct import *import, const struct slice cells[COL
     return NULL;
 }
 
+/* Returns the column whose heading has the same letters, or COLUMNS. */
+static size_t column_like(struct slice heading)
+{
+    for (size_t column = 0; column < COLUMNS; column++) {
+        LOCAL_BUF(normal, FIRST_LINE_MAX + 1);
+        for (size_t i = 0; i < heading.len; i++) {
+            if (!text_is_alnum(heading.at[i])) continue;
+            if (normal.len == strcspn(headings[column], "_")) buf_add_char(&normal, '_');
+            buf_add_char(&normal, heading.at[i]);
+        }
+        if (ascii_is(buf_slice(&normal), headings[column])) return column;
+    }
+    return COLUMNS;
+}
+
+/* Refuses a heading that is misspelt or repeated. Other columns may be the administrator's notes,
+ * so they get a warning, like those that `rest` fills without a heading. */
+static int check_headings(struct import *import, const char *path, struct slice first_line,
+                          struct slice rest)
+{
+    bool is_seen[COLUMNS] = {false}, lacks_heading = false;
+    for (struct slice line = first_line; line.len > 0;) {
+        struct slice heading = next_cell(&line);
+        size_t column = column_like(heading);
+        if (column < COLUMNS) {
+            if (is_seen[column] || !ascii_is(heading, headings[column]))
+                return errmsg_fail(&import->errmsg, ERR_FORMAT, "%s, line 1: the heading %s is %s",
+                                   path, headings[column],
+                                   is_seen[column] ? "repeated" : "misspelt");
+            is_seen[column] = true;
+        } else if (heading.len > 0) {
+            buf_printf(&import->warnings, "Warning: %s: the unknown column '", path);
+            text_add_plain(&import->warnings, heading);
+            buf_add(&import->warnings, slice_of("' is ignored.\n"));
+        }
+    }
+    while (rest.len > 0) {
+        for (struct slice line = next_line(&rest), above = first_line; line.len > 0;) {
+            struct slice heading = next_cell(&above), cell = next_cell(&line);
+            lacks_heading |= heading.len == 0 && cell.len > 0;
+        }
+    }
+    if (lacks_heading)
+        buf_printf(&import->warnings, "Warning: %s: a column without a heading is ignored.\n",
+                   path);
+    return 0;
+}
+
 int people_file_read(struct import *import, const char *path)
 {
     struct table used = {0};
@@ -242,6 +290,9 @@ int people_file_read(struct import *import, const char *path)
             problem =
                 "it must have slack_id, login, role and active, with tabs between them, in UTF-8";
     }
+    if (problem == NULL && first_line.len > FIRST_LINE_MAX)
+        problem = "it is longer than 4096 bytes";
+    if (rv == 0 && problem == NULL) rv = check_headings(import, path, first_line, rest);
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (person->is_known) *table_at(&used, slice_make(&person->id, sizeof person->id)) = 1;

@@ -545,6 +545,8 @@ static void take_message(struct replay *replay, struct spool_item *item, struct 
         skip(replay, &message, SKIP_REJECTED, 1);
     } else {
         import->report.counts.imported[OF_MESSAGES]++;
+        if (import->later_ms == 0 && import->at_ms > import->imported_ms)
+            import->later_ms = import->at_ms;
     }
     store_edits(replay, &message);
 }

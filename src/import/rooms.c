@@ -97,6 +97,15 @@ void room_leave_out(struct import *import, const struct room *room, enum reason 
     report_name(&import->report, reason, buf_slice(&name), slice_of(""));
 }
 
+void room_warn(struct import *import, const struct room *room, const struct person *person,
+               const char *what, const char *why)
+{
+    people_warn(import, person);
+    buf_printf(&import->warnings, "%s #", what);
+    text_add_plain(&import->warnings, slice_from(room->is_known ? room->name : room->slack_name));
+    buf_printf(&import->warnings, ": %s\n", why);
+}
+
 void rooms_close(struct import *import)
 {
     for (size_t i = 0; i < import->rooms_count; i++) {
@@ -164,6 +173,29 @@ static void read_members(struct import *import, struct room *room, const struct 
     }
 }
 
+/* Either of two tied exports may be the newer one, so only those whom both list are members. */
+static void keep_common_members(struct import *import, struct room *room, const struct json *list)
+{
+    static const char why[] = "two exports end with the same message, and only one lists them.";
+    struct room other = {0};
+    size_t count = 0;
+    if (room->kind != ROOM_PRIVATE || !room->has_member_list || json_type(list) != JSON_T_ARRAY)
+        return;
+    read_members(import, &other, list);
+    for (size_t i = 0; i < other.members_count; i++) {
+        if (!room_has_member(room, other.members[i]))
+            room_warn(import, room, other.members[i], "is not added to", why);
+    }
+    for (size_t i = 0; i < room->members_count; i++) {
+        if (room_has_member(&other, room->members[i]))
+            room->members[count++] = room->members[i];
+        else
+            room_warn(import, room, room->members[i], "is not added to", why);
+    }
+    room->members_count = count;
+    mem_free(other.members);
+}
+
 /* ---- pins: some exports have no `pinned_to` in their messages ---- */
 
 static int compare_times(const void *left, const void *right)
@@ -224,6 +256,8 @@ static int on_room(void *owner, const struct json *json)
     if (is_private && earlier != NULL && earlier->kind == ROOM_PUBLIC) earlier->kind = ROOM_PRIVATE;
     if (earlier != NULL && earlier->turn != import->turn) { /* the newest export's entry counts */
         add_folder(import, earlier, name);
+        if (export_is_tied(import->turns[earlier->turn].source, import->source))
+            keep_common_members(import, earlier, json_get(json, "members"));
         return 0;
     }
     if (id.len == 0 || earlier != NULL) {
@@ -356,6 +390,11 @@ void rooms_name_all(struct import *import)
         if (strcmp(room->name, room->slack_name) != 0)
             report_rename(&import->report, '#', slice_from(room->slack_name),
                           slice_from(room->name));
+        if (room_name_is_reserved(slice_from(room->slack_name)))
+            buf_printf(&import->warnings,
+                       "Warning: #%s has a new name, because its name in Slack is reserved here. "
+                       "Tools must use the new name, or the channel's id.\n",
+                       room->name);
     }
     mem_free(rooms);
     table_clear(&taken);

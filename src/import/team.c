@@ -46,7 +46,8 @@ static void create_account(struct import *import, const struct person *person)
     import->report.counts.imported[is_bot ? OF_BOTS : OF_PEOPLE]++;
 }
 
-static void identify(struct import *import, const struct person *person)
+/* An email address can claim the account, so only a newer export replaces it. */
+static void set_contact(struct import *import, const struct person *person)
 {
     const struct account *account = account_of_person(import, person);
     struct account_body contact = {.text = slice_from(people_full_name(person))};
@@ -55,13 +56,14 @@ static void identify(struct import *import, const struct person *person)
     account_body_add(&body, EVENT_CONTACT_SET, &contact);
     bool is_same =
         slice_is(contact.email, account->email) && slice_is(contact.text, account->full_name);
-    bool is_news = person->is_listed && !is_same &&
-                   (account->contact_number == 0 || import->turns[person->turn].is_current);
-    if (account->slack_id[0] == '\0')
-        (void)writer_about(import, person, EVENT_SLACK_USER_SET, slice_from(person->slack_id));
-    /* The chat rejects it for an erased person. */
-    if (is_news && person->role != ROLE_BOT)
+    if (!person->is_listed || is_same || person->role == ROLE_BOT || account->is_erased) return;
+    if (account->contact_number == 0 || known_is_newer(import, person->turn)) {
         (void)writer_about(import, person, EVENT_CONTACT_SET, buf_slice(&body));
+    } else if (import->turns[person->turn].is_current) {
+        people_warn(import, person);
+        buf_add(&import->warnings, slice_of("keeps their full name and email address: this export "
+                                            "may be older than an earlier one.\n"));
+    }
 }
 
 static void create_accounts(struct import *import)
@@ -84,7 +86,9 @@ static void create_accounts(struct import *import)
     /* After all logins, because a name must not look like somebody else's login. */
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
         const struct person *person = import->people[i];
-        identify(import, person);
+        if (account_of_person(import, person)->slack_id[0] == '\0')
+            (void)writer_about(import, person, EVENT_SLACK_USER_SET, slice_from(person->slack_id));
+        if (!person->is_known) set_contact(import, person);
         if (person->role != ROLE_BOT && !person->is_known &&
             !writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[0])))
             (void)writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[1]));
@@ -145,23 +149,14 @@ static bool may_join(const struct import *import, const struct person *person, b
                              DATA_FORMAT_NEWEST, is_direct);
 }
 
-/* An export has no date, so this person may have rejoined, or the list may be out of date. */
-static void warn_of_return(struct import *import, const struct room *room,
-                           const struct person *person)
-{
-    people_warn(import, person);
-    buf_add(&import->warnings, slice_of("stays out of #"));
-    text_add_plain(&import->warnings, slice_from(room->name));
-    buf_add(&import->warnings,
-            slice_of(": an earlier import removed them. A member can add them again.\n"));
-}
-
+/* An export has no date. Without a later message, it may be older than an earlier import. */
 static void add_members(struct import *import, const struct room *room)
 {
     struct id_list people = {.count = 0};
     if (room->is_known &&
         (!import->turns[room->turn].is_current || (room->is_open && room->kind != ROOM_PUBLIC)))
         return;
+    bool is_tied = room->is_known && room->is_certain && !known_is_newer(import, room->turn);
     for (size_t i = 0; i < room->members_count; i++) {
         const struct person *person = room->members[i];
         const struct account *account = account_of_person(import, person);
@@ -170,9 +165,13 @@ static void add_members(struct import *import, const struct room *room)
             account_membership(account, &room->id) != NULL || origin == ORIGIN_REMOVED)
             continue;
         if (origin == ORIGIN_LEFT)
-            warn_of_return(import, room, person);
+            room_warn(import, room, person, "stays out of",
+                      "an earlier import removed them. A member can add them again.");
         else if (!may_join(import, person, false))
             report_skip(&import->report, SKIP_MEMBERSHIP, 1, room->slack_id, 0);
+        else if (is_tied)
+            room_warn(import, room, person, "stays out of",
+                      "this export may be older than an earlier one. A member can add them.");
         else if (id_list_put(&people, &person->id) && people.count == ID_LIST_MAX) {
             (void)send_people(import, room, EVENT_MEMBERS_ADDED, &people);
             people.count = 0;
@@ -187,13 +186,16 @@ static void remove_members(struct import *import, const struct room *room)
 {
     bool has_newer_messages =
         room->last_ms > (int64_t)known_fact(import, FACT_IMPORTED, slice_from(room->key));
-    if (!room->is_known || !room->has_member_list) return;
+    if (!room->has_member_list) return;
     if (!import->turns[room->turn].is_current && !has_newer_messages) return;
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (known_member(import, room, person) == ORIGIN_IMPORT && !room_has_member(room, person) &&
-            account_membership(account_of_person(import, person), &room->id) != NULL)
+            account_membership(account_of_person(import, person), &room->id) != NULL) {
             send_person(import, room, EVENT_MEMBER_REMOVED, person);
+            room_warn(import, room, person, "is removed from",
+                      "an export does not list them there. A member can add them again.");
+        }
     }
 }
 
@@ -347,8 +349,7 @@ static void open_room(struct import *import, struct room *room, size_t *created)
                              slice_from(room->slack_id));
     if (takes_topic) describe(import, room);
     if (room->kind != ROOM_PRIVATE) return;
-    add_members(import, room);
-    remove_members(import, room);
+    if (!room->is_known) add_members(import, room);
     let_bots_visit(import, room);
 }
 
@@ -383,11 +384,18 @@ static void finish_rooms(struct import *import, bool is_public, bool is_archived
 
 void team_end(struct import *import)
 {
+    for (size_t i = 0; i < import->rooms_count && import->failure == 0; i++) {
+        const struct room *room = import->rooms[i];
+        if (!room->is_known || room->kind != ROOM_PRIVATE || room->key[0] == '\0') continue;
+        add_members(import, room);
+        remove_members(import, room);
+    }
     /* Archived rooms come first, because then they leave their members space for the others. */
     finish_rooms(import, false, true);
     finish_rooms(import, true, true);
     finish_rooms(import, true, false);
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
+        if (import->people[i]->is_known) set_contact(import, import->people[i]);
         if (import->people[i]->role != ROLE_BOT) limit_access(import, import->people[i]);
     }
 }

@@ -96,6 +96,45 @@ describe('exports out of order', () => {
   });
 });
 
+describe('two exports that end with the same message', () => {
+  // Between them, Bob has left the board, Cyd has joined it, and Kari has changed her address.
+  const exported = (member, email, last) => ({
+    'users.json': [user('U1', 'kari', { profile: { email } }),
+      user('U2', 'bob'), user('U3', 'cyd')],
+    'channels.json': [], 'groups.json': [room('G1', 'board', ['U1', member])],
+    [`board/${day}`]: [message(1, 'U1', 'secret'), ...last] });
+  const zips = (site, last = []) => [exported('U3', 'new@tea.example', last),
+    exported('U2', 'old@tea.example', last)].map(files => site.zip(files));
+
+  for (const [title, last] of Object.entries({
+    'a plain one': [],
+    'an edited one': [message(2, 'U1', 'more', { edited: { ts: ts(3) } })],
+    'a deleted one': [message(2, 'U1', 'gone'),
+      message(3, 'U1', '', { subtype: 'message_deleted', deleted_ts: ts(2) })],
+  })) {
+    test(`${title}: the second import adds nobody, and names each difference`, limit, async t => {
+      const site = await Site.open(t), [newer, older] = zips(site, last);
+      site.import([newer]);
+      await site.start();
+      const { stderr } = site.import([older, ...await site.backUp()]);
+      await site.start();
+      assert.equal(await site.reads('secret', await site.claim('bob')), false);
+      assert.match(await site.cli('accounts', 'invite', '--imported'), /new@tea/);
+      assert.match(stderr, /bob .* stays out of #board/);
+      assert.match(stderr, /cyd .* is removed from #board/);
+      assert.match(stderr, /kari .* keeps their full name and email address/);
+    });
+  }
+
+  test('in one import, a private room gets those whom both list', limit, async t => {
+    const site = await Site.open(t), { stderr } = site.import(zips(site));
+    await site.start();
+    assert.equal(await site.reads('secret', await site.claim('bob')), false);
+    assert.equal(await site.reads('secret', await site.claim('kari')), true);
+    assert.match(stderr, /cyd .* is not added to #board.*\n.*bob .* is not added to #board/);
+  });
+});
+
 test('deletions reach the public room of a channel that is private now, and edits do not', limit, async t => {
   const site = await Site.open(t), users = [user('U1', 'kari')], plans = [room('C1', 'plans', ['U1'])];
   site.import([site.zip({ 'users.json': users, 'channels.json': plans, [`plans/${day}`]: [1, 2, 3].map(at => message(at, 'U1', `m${at}`)) })]);
