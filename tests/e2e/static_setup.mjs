@@ -1,8 +1,10 @@
 // `livetea setup` from the static program, on machines that have Caddy but no package of ours.
 // LIVETEA_SYSTEM names a folder from debootstrap with systemd and Caddy, to use in their place.
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { Authority, secure } from '../lib/authority.mjs';
+import { top } from '../lib/cluster.mjs';
 import { Machine, apart, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { staticProgram } from '../lib/static.mjs';
@@ -63,5 +65,20 @@ else if (apart(import.meta.url)) describe('setup from the static program', () =>
     // The node, and the service that keeps Caddy's site current.
     assert.equal(await type(one, 'for exe in /proc/[0-9]*/exe; do ! cmp -s newer $exe || echo runs; done'), 'runs\nruns\n');
     assert.ok(await isReady(one));
+  });
+
+  test("the manual's commands restore the chat on a new machine", limit, async () => {
+    const manual = fs.readFileSync(`${top}/docs/any-linux.md`, 'utf8');
+    const [, commands] = /## Restore or import\n[^]*?\n((?: {4}.*\n)+)/.exec(manual);
+    await type(one, 'livetea bots add survivor; livetea backup last.bak');
+    const three = await start(3);
+    await three.must('base64 -d >last.bak', { input: await one.must('base64 last.bak') });
+    // This stands in for restic, which green.mjs runs.
+    await three.must('cat >store; chmod 700 store; chmod -x livetea',
+      { input: '#!/bin/sh\nmkdir "$4" && mv last.bak "$4"\n' });
+    names.set(chat, [three.address]);
+    await type(three, commands);
+    assert.ok(await isReady(three));
+    assert.match(await type(three, 'livetea bots'), /survivor/);
   });
 });
