@@ -390,11 +390,12 @@ void rooms_name_all(struct import *import)
         if (strcmp(room->name, room->slack_name) != 0)
             report_rename(&import->report, '#', slice_from(room->slack_name),
                           slice_from(room->name));
-        if (room_name_is_reserved(slice_from(room->slack_name)))
+        if (room_name_is_reserved(slice_from(room->slack_name))) {
             buf_printf(&import->warnings,
                        "Warning: #%s has a new name, because its name in Slack is reserved here. "
                        "Tools must use the new name, or the channel's id.\n",
                        room->name);
+        }
     }
     mem_free(rooms);
     table_clear(&taken);
