@@ -168,7 +168,8 @@ describe('histories in files', () => {
     assert.deepEqual(fs.readdirSync(empty), []);
     assert.equal((await restore(file, empty)).code, 0);
     for (const args of [[], [file], [file, '--data-dir'], [file, 'more', '--data-dir', place('x')], [file, '--data-dir', place('x'), '--node-name', 'No Name!']]) {
-      assert.equal((await run(['restore', ...args])).code, 2, args.join(' '));
+      const env = { LIVETEA_CONFIG: '/dev/null' }; // this machine's may name a directory
+      assert.equal((await run(['restore', ...args], { env })).code, 2, args.join(' '));
     }
     // Node names are stored in VERSION, so every source of a name is checked.
     for (const name of ['x\nstate formed', 'n'.repeat(300)]) {
