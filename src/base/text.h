@@ -74,6 +74,13 @@ enum text_kind {
 };
 enum text_kind text_kind(uint32_t point);
 
+/* Is an "@" or a "#" after this code point inside a word? Hebrew and Arabic join "to" and "and" to
+ * the next word, so their letters do not count. assets/completion.js has the same rule. */
+static inline bool text_is_inside_word(uint32_t before)
+{
+    return text_kind(before) == TEXT_LETTER && (before < 0x0590 || before > 0x06ff);
+}
+
 /* Appends the text without differences in case, width, kinds of dashes and blanks, or invisible
  * characters. For comparing names. */
 void text_fold(struct buf *out, struct slice text);

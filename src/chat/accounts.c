@@ -6,14 +6,14 @@
 #include "chat/markup/names.h"
 #include "chat/permissions.h"
 
-enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
-
 enum { BY_FIRST_NAME, BY_JOINED_NAME, BY_NAME, BY_LOGIN, CALLS }; /* the weakest first */
 
 struct entry { /* has what searches compare, so that they need not read the accounts */
     struct sender_id id;
     uint64_t login_look, name_look; /* look_of; 0 = it has no such name that counts */
     uint64_t calls[CALLS];          /* name_hash of each way to mention it; 0 unless it is active */
+    uint64_t folded[CALLS];         /* `calls` after name_fold */
+    uint64_t stem;                  /* the folded hash of its name's second name_end, or 0 */
     uint64_t slack_hash;            /* of its id in Slack, which may be empty */
     struct shared *account;
     bool is_active_bot;
@@ -60,8 +60,8 @@ static void add_look(struct buf *out, uint32_t point, struct slice letter)
 
 static uint64_t look_of(struct slice name)
 {
-    LOCAL_BUF(folded, FOLDED_MAX);
-    LOCAL_BUF(look, FOLDED_MAX);
+    LOCAL_BUF(folded, NAME_FOLDED_MAX);
+    LOCAL_BUF(look, NAME_FOLDED_MAX);
     text_fold(&folded, name);
     struct slice rest = buf_slice(&folded);
     while (rest.len > 0) {
@@ -174,6 +174,15 @@ static void count_rooms(struct accounts *table, const struct account *account, b
     }
 }
 
+static void set_calls(uint64_t calls[CALLS], struct slice name)
+{
+    uint64_t ways[NAME_WAYS];
+    name_ways(ways, name, slice_of(""));
+    calls[BY_NAME] = ways[0];
+    calls[BY_FIRST_NAME] = ways[1];
+    calls[BY_JOINED_NAME] = ways[2];
+}
+
 void accounts_put(struct accounts **accounts, struct shared *bytes)
 {
     const struct account *account = account_of(bytes);
@@ -197,12 +206,14 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
     entry->login_look = look_of(slice_from(account->login));
     entry->name_look = look_of(account_name(account));
     if (account->is_active) entry->calls[BY_LOGIN] = name_hash(slice_from(account->login));
+    entry->folded[BY_LOGIN] = entry->calls[BY_LOGIN];
     if (!account_is_person(account) || !account->is_active) return;
-    uint64_t ways[NAME_WAYS];
-    name_ways(ways, account_name(account), slice_of(""));
-    entry->calls[BY_NAME] = ways[0];
-    entry->calls[BY_FIRST_NAME] = ways[1];
-    entry->calls[BY_JOINED_NAME] = ways[2];
+    struct name_end ends[NAME_CODE_POINTS_MAX];
+    LOCAL_BUF(folded, NAME_FOLDED_MAX);
+    name_fold(&folded, account_name(account));
+    set_calls(entry->calls, account_name(account));
+    set_calls(entry->folded, buf_slice(&folded));
+    if (names_ends(ends, account_name(account)) > 1) entry->stem = ends[1].folded;
 }
 
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
@@ -407,18 +418,23 @@ const struct account *accounts_find_by_login(const struct accounts *accounts, ui
     return find_only(accounts, BY_LOGIN, hash);
 }
 
-enum { SIEVE_SIZE = 2048 };
+enum { SIEVE_SIZE = 2048, GRADES = 1 + CALLS /* a folded match, then each exact call */ };
 
-/* Returns the length of the longest end that names the entry, times CALLS, plus the call; or 0. */
+/* Returns the length of the longest end that names the entry, times GRADES, plus its grade. */
 static size_t rank_of(const struct entry *entry, const struct name_end *ends, size_t count,
                       const bool sieve[SIEVE_SIZE])
 {
     size_t rank = 0;
     for (size_t call = 0; call < CALLS; call++) {
-        if (entry->calls[call] == 0 || !sieve[entry->calls[call] % SIEVE_SIZE]) continue;
-        for (size_t i = 0; i < count; i++)
-            if (ends[i].hash == entry->calls[call] && ends[i].len * CALLS + call > rank)
-                rank = ends[i].len * CALLS + call;
+        uint64_t exact = entry->calls[call], folded = entry->folded[call];
+        if (!sieve[exact % SIEVE_SIZE] && !sieve[folded % SIEVE_SIZE]) continue;
+        size_t found = 0;
+        for (size_t i = 0; i < count; i++) {
+            if (ends[i].hash == exact) found = ends[i].len * GRADES + 1 + call;
+            /* Later ends with this folded hash only add invisible characters. */
+            if (found == 0 && folded != 0 && ends[i].folded == folded) found = ends[i].len * GRADES;
+        }
+        if (found > rank) rank = found;
     }
     return rank;
 }
@@ -430,7 +446,7 @@ size_t accounts_find_called(const struct accounts *accounts, const struct name_e
     size_t best = 0;
     *person = NULL;
     for (size_t i = 0; i < count; i++)
-        sieve[ends[i].hash % SIEVE_SIZE] = true;
+        sieve[ends[i].hash % SIEVE_SIZE] = sieve[ends[i].folded % SIEVE_SIZE] = true;
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         size_t rank = 2 * rank_of(&accounts->entries[i], ends, count, sieve);
         if (rank == 0) continue;
@@ -439,7 +455,27 @@ size_t accounts_find_called(const struct accounts *accounts, const struct name_e
         *person = rank > best ? accounts_at(accounts, i) : NULL;
         best = rank;
     }
-    return best / 2 / CALLS;
+    return best / 2 / GRADES;
+}
+
+static bool name_begins(const struct account *person, const struct name_end *end)
+{
+    struct name_end own[NAME_CODE_POINTS_MAX];
+    for (size_t i = names_ends(own, account_name(person)); i > 0; i--)
+        if (own[i - 1].folded == end->folded) return true;
+    return false;
+}
+
+bool accounts_has_other_named(const struct accounts *accounts, const struct name_end *ends,
+                              size_t count, const struct account *person, uint64_t number)
+{
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        if (accounts->entries[i].stem != ends[1].folded) continue;
+        const struct account *other = accounts_at(accounts, i);
+        if (other->name_number < number && name_begins(other, &ends[count - 1]))
+            return !name_begins(person, &ends[count - 1]);
+    }
+    return false;
 }
 
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,

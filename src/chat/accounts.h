@@ -65,11 +65,16 @@ size_t accounts_count_named(const struct accounts *accounts, uint64_t hash);
 /* Finds the active person or bot whose login has this name_hash. */
 const struct account *accounts_find_by_login(const struct accounts *accounts, uint64_t hash);
 /* Returns the length of the longest of `ends` (markup/names.h) that names an active account, or 0.
- * A login comes before a whole name, and that before a first name. Then the members of `room` come
- * first. Sets `person` to NULL if several are left. */
+ * A login comes before a whole name, that before a first name, and that before any of them that
+ * matches only after name_fold. Then the members of `room` come first. Sets `person` to NULL if
+ * several are left. */
 size_t accounts_find_called(const struct accounts *accounts, const struct name_end *ends,
                             size_t count, const struct room_id *room,
                             const struct account **person);
+/* Do `ends`, two or more, begin another active person's name, but not that of `person`? Only names
+ * that were set before the event `number` count. */
+bool accounts_has_other_named(const struct accounts *accounts, const struct name_end *ends,
+                              size_t count, const struct account *person, uint64_t number);
 /* Finds a person other than `except` whose display name looks like `name`, active or not. */
 const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
                                              const struct account *except);

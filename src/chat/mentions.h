@@ -33,7 +33,7 @@ struct mention {
 
 struct wording { /* a text, with all that is needed to show its mentions */
     struct slice text, mentions;
-    uint64_t number;      /* of the event with this text; matters only without a list */
+    uint64_t number;      /* of the event with this text; later names do not count */
     bool has_no_audience; /* @all and @here mean nobody, as in a thread */
 };
 

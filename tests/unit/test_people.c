@@ -1,4 +1,4 @@
-/* Mentions with accounts: the rule by names for texts without a list, and the limits of a list. */
+/* Mentions with accounts: whom a name reaches, texts without a list, and the limits of a list. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -62,6 +62,126 @@ static void an_old_text_shows_only_mentions_that_reach_somebody(void **state)
         markup_html_within(&out, &old, accounts, NULL, MARKUP_MAX);
         assert_int_equal(slice_starts(buf_slice(&out), slice_of("<span")), examples[i].is_mention);
     }
+    accounts_unref(accounts);
+}
+
+static struct accounts *make_team(void)
+{
+    static const char *const people[][2] = {{"", ""},
+                                            {"mori", "森 健"},
+                                            {"morita", "森田一郎"},
+                                            {"sakura", "森さくら"},
+                                            {"tanaka", "田中 太郎"},
+                                            {"maru", "田中丸花子"},
+                                            {"ton", "ต้น รักดี"},
+                                            {"som", "สมชาย ใจดี"},
+                                            {"abd", "عبد الله حسن"},
+                                            {"ahmad", "أحمد"},
+                                            {"kim", "김 철수"},
+                                            {"al", "Алёна"},
+                                            {"ik", "Işık Kaya"},
+                                            {"ram", "राम"},
+                                            {"gai", "ガイ"},
+                                            {"r1", "René"},
+                                            {"r2", "Renè"},
+                                            {"jl", "Jose Lopez"},
+                                            {"jg", "José García"},
+                                            {"ana", "Anita"},
+                                            {"ams", "Ana Maria Silva"},
+                                            {"e1", "Eva"},
+                                            {"e2", "Eva Lena Berg"}};
+    struct accounts *accounts = NULL;
+    for (size_t i = 0; i < sizeof people / sizeof *people; i++)
+        put(&accounts, i, people[i][0], people[i][1]);
+    return accounts;
+}
+
+/* The login of the person whom a new text mentions first, or "all", "here" or "". */
+static const char *reached(const struct accounts *accounts, const char *text, struct wording edited)
+{
+    struct command command = {.room = slice_of("tea"), .text = slice_from(text)};
+    struct mention one;
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    mentions_find(&list, &command, accounts, edited);
+    struct slice rest = buf_slice(&list);
+    if (!mentions_next(&rest, &one) || one.kind == MENTION_NOBODY) return "";
+    if (one.kind != MENTION_PERSON) return one.kind == MENTION_ALL ? "all" : "here";
+    return accounts_find(accounts, (const void *)one.ids.at)->login;
+}
+
+static void a_name_reaches_the_right_person_or_nobody(void **state)
+{
+    (void)state;
+    static const char *const examples[][2] = {/* pieces of words */
+                                              {"@森田さん", ""},
+                                              {"会議@森ビル", ""},
+                                              {"@ต้นข้าว", ""},
+                                              {"@สมชายุ", ""},
+                                              {"@عبد الرحمن", ""},
+                                              {"@김영희", ""},
+                                              {"@森さん", "mori"},
+                                              {"@森様", "mori"},
+                                              {"@森田一郎様", "morita"},
+                                              {"@田中部長", "tanaka"},
+                                              {"@田中確認して", "tanaka"},
+                                              {"@สมชายครับ", "som"},
+                                              {"@ต้นครับ", "ton"},
+                                              {"@عبد الله", "abd"},
+                                              /* beginnings of other names */
+                                              {"@田中丸さん", ""},
+                                              {"@Eva Lena", ""},
+                                              {"@Eva look", "e1"},
+                                              {"@ana Maria", "ana"},
+                                              /* after a letter */
+                                              {"و@ahmad", "ahmad"},
+                                              {"ל@ana", "ana"},
+                                              {"é@ana", ""},
+                                              /* folded */
+                                              {"＠ｔａｎａｋａ", "tanaka"},
+                                              {"＠ａｌｌ", "all"},
+                                              {"＠Ｈｅｒｅ", "here"},
+                                              {"@hère", ""},
+                                              {"@Алена", "al"},
+                                              {"@ışık", "ik"},
+                                              {"@احمد", "ahmad"},
+                                              {"@ｶﾞｲ", "gai"},
+                                              {"@カイ", ""},
+                                              {"@रमा", ""},
+                                              {"@Rene", ""},
+                                              {"@René\u200f", "r1"},
+                                              {"@Jose", "jl"},
+                                              {"@Jose Garcia", "jg"}};
+    struct accounts *accounts = make_team();
+    size_t wrong = 0;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        const char *login = reached(accounts, examples[i][0], (struct wording){.number = 0});
+        if (strcmp(login, examples[i][1]) == 0) continue;
+        print_error("%s reaches '%s'\n", examples[i][0], login);
+        wrong++;
+    }
+    accounts_unref(accounts);
+    assert_int_equal(wrong, 0);
+}
+
+static void a_stored_mistake_is_shown_as_typed_and_ends_with_an_edit(void **state)
+{
+    (void)state;
+    struct accounts *accounts = make_team();
+    const struct sender_id *id = &accounts_find_login(accounts, slice_of("tanaka"))->id;
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    LOCAL_BUF(out, PREVIEW_MAX);
+    mentions_add(&list,
+                 &(struct mention){1, strlen("田中"), MENTION_PERSON, slice_make(id, sizeof *id)});
+    struct wording stored = {
+        .text = slice_of("@田中丸さん"), .mentions = buf_slice(&list), .number = NAMED_AT + 1};
+    markup_preview(&out, &stored, accounts);
+    assert_true(slice_equal(buf_slice(&out), stored.text));
+    assert_string_equal(reached(accounts, "@田中丸さん!", stored), "");
+
+    stored.number = NAMED_AT - 1; /* somebody who comes later changes no message */
+    buf_reset(&out);
+    markup_preview(&out, &stored, accounts);
+    assert_true(slice_is(buf_slice(&out), "@田中 太郎丸さん"));
     accounts_unref(accounts);
 }
 
@@ -145,6 +265,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_old_text_shows_only_mentions_that_reach_somebody),
+        cmocka_unit_test(a_name_reaches_the_right_person_or_nobody),
+        cmocka_unit_test(a_stored_mistake_is_shown_as_typed_and_ends_with_an_edit),
         cmocka_unit_test(here_has_room_for_a_large_company_and_then_means_all),
         cmocka_unit_test(an_edit_keeps_the_people_of_here),
         cmocka_unit_test(a_list_must_fit_its_text)};

@@ -2,7 +2,6 @@
 
 #include "api/slack/channel.h"
 #include "api/slack/ids.h"
-#include "base/ascii.h"
 #include "chat/changes.h"
 #include "chat/event_json.h"
 #include "chat/markup/people.h"
@@ -70,7 +69,7 @@ static bool begin_reference(struct request_context *ctx, struct buf *out, const 
         buf_add(out, slice_of("<@"));
         slack_add_user_id(out, ctx->accounts, &account->id);
     } else if (part->kind == PART_PERSON && name_is_everybody(part_name(part))) {
-        buf_add(out, slice_from(ascii_is(part_name(part), "here") ? "<!here" : "<!channel"));
+        buf_add(out, slice_from(name_is_here(part_name(part)) ? "<!here" : "<!channel"));
     } else if (card != NULL && !room_is_private(card->key)) {
         buf_add(out, slice_of("<#"));
         add_room_id(out, ctx, card);

@@ -82,6 +82,58 @@ static bool ends(uint32_t last, struct slice rest, const char *joiners)
     return text_kind(last) != TEXT_LETTER || text_kind(next) != TEXT_LETTER;
 }
 
+/* Returns the length of the first of `words` that begins the text, or 0. NULL ends `words`. */
+static size_t prefix_len(struct slice text, const char *const *words)
+{
+    for (; *words != NULL; words++)
+        if (slice_starts(text, slice_from(*words))) return strlen(*words);
+    return 0;
+}
+
+bool names_is_title(struct slice text)
+{
+    static const char *const titles[] = {
+        "さん", "さま", "くん", "ちゃん", "サン", "様",   "君",   "氏",   "殿",   "先生",
+        "先輩", "社長", "部長", "課長",   "係長", "主任", "老师", "老師", "经理", "經理",
+        "总",   "總",   "女士", "小姐",   "님",   "씨",   "ครับ",  "ค่ะ",   "คะ",   NULL};
+    return prefix_len(text, titles) > 0;
+}
+
+/* The Arabic "Abd" and "Abu" are a name only with the next word. Returns their length with the
+ * blank, or 0. */
+static size_t bound_len(struct slice text)
+{
+    static const char *const words[] = {"عبد ", "أبو ", "ابو ", NULL};
+    size_t len = first_point(text) >= 0x80 ? prefix_len(text, words) : 0;
+    return len > 0 && is_word(slice_skip(text, len)) ? len : 0;
+}
+
+enum script { OTHER_SCRIPT, THAI, KATAKANA, HANGUL, HAN };
+
+static enum script script_of(struct slice text)
+{
+    uint32_t point = first_point(text);
+    if (text_kind(point) != TEXT_DENSE) return OTHER_SCRIPT;
+    if (point <= 0x0e7f) return THAI;
+    if ((point >= 0x30a1 && point <= 0x30ff) || (point >= 0xff66 && point <= 0xff9f))
+        return KATAKANA;
+    if (point >= 0xac00 && point <= 0xd7ff) return HANGUL;
+    bool is_han = point == U'々' || (point >= 0x3400 && point <= 0xfaff) || point >= 0x20000;
+    return is_han ? HAN : OTHER_SCRIPT;
+}
+
+bool names_is_fragment(struct slice text, size_t len)
+{
+    struct slice name = slice_first(text, len), rest = slice_skip(text, len);
+    enum script next = script_of(rest);
+    if (next == OTHER_SCRIPT) return len < bound_len(text);
+    if (script_of(name) != (next == KATAKANA ? HAN : next)) return false;
+    /* One syllable begins many words. In Thai it takes two letters with their marks. */
+    size_t syllable = text_fold_unit(name);
+    if (next == THAI) syllable += text_fold_unit(slice_skip(name, syllable));
+    return len == syllable && !names_is_title(rest);
+}
+
 /* `text` follows `sign`. */
 static size_t longest_known(const struct name_set *set, uint32_t sign, struct slice text,
                             const char *joiners)
@@ -121,10 +173,16 @@ static size_t word_len(struct slice text, const char *joiners)
     return text.len - rest.len;
 }
 
+static size_t first_name_len(struct slice text)
+{
+    size_t bound = bound_len(text);
+    return bound + word_len(slice_skip(text, bound), in_people);
+}
+
 void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
 {
     uint64_t joined = NAME_HASH_EMPTY;
-    struct slice first = slice_first(name, word_len(name, in_people));
+    struct slice first = slice_first(name, first_name_len(name));
     memset(ways, 0, NAME_WAYS * sizeof *ways);
     if (name.len == 0) return;
     ways[0] = name_hash(login.len > 0 ? login : name);
@@ -141,10 +199,26 @@ void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login)
     ways[2] = joined;
 }
 
+/* Is it this word of small ASCII letters, in any case and width? */
+static bool is_spelled(struct slice name, const char *word)
+{
+    for (; *word != '\0'; word++) {
+        uint32_t point = text_next(&name);
+        if (point >= U'Ａ' && point <= U'ｚ') point -= U'Ａ' - 'A';
+        if (point >= 0x80 || name_simple(point) != (uint32_t)*word) return false;
+    }
+    return name.len == 0;
+}
+
+bool name_is_here(struct slice name)
+{
+    return is_spelled(name, "here");
+}
+
 bool name_is_everybody(struct slice name)
 {
-    return ascii_is(name, "all") || ascii_is(name, "channel") || ascii_is(name, "everyone") ||
-           ascii_is(name, "here");
+    return is_spelled(name, "all") || is_spelled(name, "channel") || is_spelled(name, "everyone") ||
+           name_is_here(name);
 }
 
 static const struct slice wide_sign = SLICE("＠");
@@ -160,16 +234,49 @@ bool names_has_sign(struct slice text)
     return slice_find(text, '@') < text.len || slice_search(text, wide_sign) < text.len;
 }
 
+void name_fold(struct buf *out, struct slice name)
+{
+    while (name.len > 0) {
+        struct slice letter = slice_first(name, text_fold_unit(name));
+        uint32_t point = first_point(letter);
+        bool is_indic = point >= 0x0900 && point <= 0x0dff;
+        if (is_indic || text_kind(point) == TEXT_DENSE)
+            text_fold(out, letter);
+        else
+            text_fold_bare(out, letter);
+        name = slice_skip(name, letter.len);
+    }
+}
+
+/* Is the second code point a mark on the first, such as a Thai vowel? */
+static bool has_mark(struct slice text)
+{
+    struct slice rest = text;
+    uint32_t first = text_next(&rest), second = text_next(&rest);
+    if (text_kind(first) != TEXT_DENSE || text_kind(second) != TEXT_DENSE) return false;
+    struct slice pair = slice_first(text, text.len - rest.len);
+    return text_fold_unit(pair) == pair.len;
+}
+
 size_t names_ends(struct name_end out[NAME_CODE_POINTS_MAX], struct slice text)
 {
     struct slice rest = text;
-    uint64_t hash = NAME_HASH_EMPTY;
+    struct name_end end = {.hash = NAME_HASH_EMPTY, .folded = NAME_HASH_EMPTY};
     size_t count = 0;
+    LOCAL_BUF(folded, NAME_FOLDED_MAX);
     for (size_t points = 0; points < NAME_CODE_POINTS_MAX && rest.len > 0; points++) {
+        struct slice last = rest;
         uint32_t point = text_next(&rest);
-        hash = name_hash_on(hash, point);
-        if (ends(point, rest, in_rooms))
-            out[count++] = (struct name_end){hash, text.len - rest.len};
+        end.hash = name_hash_on(end.hash, point);
+        if (point == ' ' || !ends(point, rest, in_rooms) || has_mark(last)) continue;
+        size_t len = text.len - rest.len;
+        buf_reset(&folded);
+        name_fold(&folded, slice_skip(slice_first(text, len), end.len));
+        for (struct slice more = buf_slice(&folded); more.len > 0;)
+            end.folded = name_hash_on(end.folded, text_next(&more));
+        end.len = len;
+        end.is_after_letter = is_word(last);
+        out[count++] = end;
     }
     return count;
 }
@@ -204,9 +311,9 @@ size_t names_person(const struct names *names, struct slice text)
     if (names != NULL)
         len = names->has_logins ? login_len(text)
                                 : longest_known(&names->people, '@', text, in_known_people);
-    if (len > 0) return len;
+    if (len > 0 && !names_is_fragment(text, len)) return len;
     if (text.len > 0 && text.at[0] >= '0' && text.at[0] <= '9') return 0; /* "@5 pm" */
-    len = word_len(text, in_people);
+    len = first_name_len(text);
     return len > NAME_MAX_BYTES ? 0 : len;
 }
 

@@ -44,11 +44,23 @@ bool names_has_sign(struct slice text);
 
 struct name_end { /* a beginning of a text that could be a whole name */
     uint64_t hash;
+    uint64_t folded; /* the name_hash after name_fold */
     size_t len;
+    bool is_after_letter;
 };
+
+/* Appends the name without differences in case, width and accents. The marks of South and East
+ * Asian scripts stay: they are vowels and tones, which nobody leaves out. */
+void name_fold(struct buf *out, struct slice name);
+enum { NAME_FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* one code point may fold to 18 */
 
 /* Lists them, the shortest first. Returns how many. */
 size_t names_ends(struct name_end out[NAME_CODE_POINTS_MAX], struct slice text);
+
+/* Does the text begin with a title or a polite word that is joined to names, such as さん? */
+bool names_is_title(struct slice text);
+/* Are the first `len` bytes only a piece of a word, like 森 in 森田 or 森ビル, but not in 森様? */
+bool names_is_fragment(struct slice text, size_t len);
 
 /* Return the length of the name at the beginning of `text`, or 0. `names` may be NULL. */
 size_t names_person(const struct names *names, struct slice text);
@@ -61,8 +73,9 @@ size_t names_two_words(struct slice text);
 enum { NAME_WAYS = 3 };
 void name_ways(uint64_t ways[NAME_WAYS], struct slice name, struct slice login);
 
-/* Is it "all", "channel", "everyone" or "here"? */
+/* Is it "all", "channel", "everyone" or "here", in any case and width? */
 bool name_is_everybody(struct slice name);
+bool name_is_here(struct slice name);
 
 /* Adds a mention's class, "w-" and 4 hex digits. A reader's private style highlights their own. */
 void name_add_class(struct buf *out, uint64_t hash);

@@ -15,6 +15,34 @@ static_assert(HERE_MAX >= PRESENCE_ENTRIES_MAX * ID,
 
 static const struct names logins = {.has_logins = true};
 
+/* ---- names that only seem to mean a person ---- */
+
+enum { DOUBTS_MAX = 16 }; /* of a stored text; each costs a pass over all accounts */
+
+struct doubts { /* about the names in one text */
+    const struct accounts *accounts;
+    uint64_t number;   /* of the text's event; UINT64_MAX for a new text */
+    size_t count, max; /* names that were compared with everybody else's */
+};
+
+/* `text` begins with the mention's name. Is that only a piece of a word, or does the text go on
+ * like another person's name? A login is never in doubt, because completion inserts it. */
+static bool is_mistaken(struct doubts *doubts, const struct mention *mention, struct slice text)
+{
+    if (mention->kind != MENTION_PERSON) return false;
+    const struct account *person = accounts_find(doubts->accounts, (const void *)mention->ids.at);
+    if (person == NULL || ascii_is(slice_first(text, mention->len), person->login)) return false;
+    if (names_is_fragment(text, mention->len)) return true;
+    if (names_is_title(slice_skip(text, mention->len)) || doubts->count++ >= doubts->max)
+        return false;
+    struct name_end ends[NAME_CODE_POINTS_MAX];
+    size_t count = names_ends(ends, text);
+    for (size_t i = 1; i < count; i++)
+        if (ends[i].len > mention->len && ends[i].is_after_letter)
+            return accounts_has_other_named(doubts->accounts, ends, i + 1, person, doubts->number);
+    return false;
+}
+
 /* ---- making a list ---- */
 
 struct listing {
@@ -25,6 +53,7 @@ struct listing {
     /* ---- for a new text ---- */
     struct room_id room;
     struct wording edited; /* the text that it replaces; else empty */
+    struct doubts doubts;
     bool has_here;
     /* ---- for an old text ---- */
     uint64_t number;
@@ -71,11 +100,13 @@ static size_t add_new(void *owner, struct slice text)
         len = accounts_find_called(listing->accounts, ends, count, &listing->room, &person);
     struct mention mention = mention_of(person, len > 0 ? len : word.len);
     if (len <= word.len && name_is_everybody(word)) {
-        bool is_here = ascii_is(word, "here");
+        bool is_here = name_is_here(word);
         mention = (struct mention){.len = word.len, .kind = is_here ? MENTION_HERE : MENTION_ALL};
     }
     struct mention kept = find_kept(&listing->edited, ends, count);
     if (kept.len > 0 && kept.len >= len) mention = kept;
+    if (is_mistaken(&listing->doubts, &mention, text))
+        mention = mention_of(NULL, word.len > mention.len ? word.len : mention.len);
     if (mention.kind == MENTION_HERE && listing->has_here) mention.ids.len = 0;
     listing->has_here |= mention.kind == MENTION_HERE;
     return add(listing, text, mention);
@@ -123,7 +154,11 @@ void mentions_find(struct buf *list, const struct command *command, const struct
                    struct wording edited)
 {
     struct listing listing = {
-        .list = list, .text = command->text, .accounts = accounts, .edited = edited};
+        .list = list,
+        .text = command->text,
+        .accounts = accounts,
+        .edited = edited,
+        .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
     room_id_of(&listing.room, command->room);
     make_list(&listing, add_new);
     assert(!list->overflowed);
@@ -189,6 +224,7 @@ struct showing {
     struct slice to_measure, to_show; /* the rest of the list; a line is measured first */
     part_taker *take;
     void *owner;
+    struct doubts doubts;
 };
 
 /* Finds the mention at the start of `text`, and drops earlier ones. Its length is 0 if there is
@@ -212,6 +248,9 @@ static void show_mention(struct showing *showing, struct part part)
 {
     struct mention mention = find(showing, &showing->to_show, part_name(&part));
     LOCAL_BUF(name, 1 + NAME_MAX_BYTES);
+    /* Lists that release 0.4.0 wrote can have such mistakes. Their text is shown as typed. */
+    if (is_mistaken(&showing->doubts, &mention, slice_skip(showing->wording->text, mention.at)))
+        mention.kind = MENTION_NOBODY;
     if (mention.kind == MENTION_PERSON)
         part.person = accounts_find(showing->accounts, (const void *)mention.ids.at);
     if (part.person != NULL) {
@@ -247,7 +286,8 @@ void wording_read(const struct wording *wording, const struct accounts *accounts
         .list = &old, .text = wording->text, .accounts = accounts, .number = wording->number};
     if (wording->mentions.len == 0) make_list(&listing, add_old);
     struct slice list = wording->mentions.len > 0 ? wording->mentions : buf_slice(&old);
-    struct showing showing = {wording, accounts, list, list, take, owner};
+    struct doubts doubts = {.accounts = accounts, .number = wording->number, .max = DOUBTS_MAX};
+    struct showing showing = {wording, accounts, list, list, take, owner, doubts};
     struct names listed = names == NULL ? logins : *names;
     listed.measure = measure;
     listed.owner = &showing;

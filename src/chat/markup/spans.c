@@ -303,7 +303,7 @@ static void read_person(struct scan *s)
         return;
     }
     uint32_t before = point_before(s->line, s->at);
-    bool is_free = text_kind(before) != TEXT_LETTER && before != '@';
+    bool is_free = !text_is_inside_word(before) && before != '@';
     size_t len = is_free ? names_person(s->names, slice_skip(s->line, s->at + sign)) : 0;
     if (len > 0)
         add_word(s, PART_PERSON, s->at, s->at + sign + len, slice_of(""));
@@ -316,7 +316,7 @@ static void read_person(struct scan *s)
 static void read_room(struct scan *s)
 {
     uint32_t before = point_before(s->line, s->at);
-    bool is_free = text_kind(before) != TEXT_LETTER && !is_one_of(before, "#&/");
+    bool is_free = !text_is_inside_word(before) && !is_one_of(before, "#&/");
     size_t len = is_free ? names_room(s->names, slice_skip(s->line, s->at + 1)) : 0;
     if (len > 0)
         add_word(s, PART_ROOM, s->at, s->at + 1 + len, slice_of(""));
