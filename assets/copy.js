@@ -43,7 +43,9 @@ document.addEventListener("copy", event => {
   const place = common instanceof Element ? common : common.parentElement;
   if (!place || !lists.some(list => range.intersectsNode(list))) return;
   const part = /** @type {Element} */ (place.cloneNode());
-  part.append(range.cloneContents());
+  // A selection inside struck words does not include the element that strikes them.
+  const inner = place.closest("del") ? part.appendChild(document.createElement("del")) : part;
+  inner.append(range.cloneContents());
   // A selection often ends at the beginning of the next message, before its text.
   const messages = [...part.querySelectorAll("li.m")].filter(message => Lines.read(message).trim());
   if (!messages.length && !Lines.of(place)) return;

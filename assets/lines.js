@@ -55,7 +55,7 @@ export class Lines {
   /** Parts that begin and end a line. */
   static BLOCKS = ".body, .clip, .quote, blockquote, pre, ul, ol, li";
 
-  /** The text in an element as people see it, with the marks of lists and quotes.
+  /** The text in an element as people see it, with the marks of lists, quotes and strikes.
    * @param {Node} node @returns {string} */
   static read(node) {
     let text = "", wasBlock = false;
@@ -77,6 +77,7 @@ export class Lines {
       const depth = Number(/^in(\d)/.exec(element.className)?.[1] ?? 0);
       return "  ".repeat(depth) + (element.matches("ul > li") ? "- " : "") + text;
     }
+    if (element.matches("del")) return text.replace(/\S(.*\S)?/s, "~~$&~~");
     const host = element.matches("a") && element.querySelector(".host")?.textContent;
     if (host) return `[${text.slice(0, -host.length).trimEnd()}](${element.getAttribute("href")})`;
     if (element.matches(".quote > b")) return `${text}:`;

@@ -174,6 +174,7 @@ static void add_preview(void *owner, const struct part *part)
 {
     struct buf *out = owner;
     if (part->kind >= PART_CODE_LINES) add_plain(out, slice_of(" "));
+    if (part->kind == PART_STRUCK) markup_add(out, "~~");
     if (part->kind == PART_QUOTE && !part->is_end) add_plain(out, slice_of("> "));
     if (part->kind == PART_LINK && part->is_end)
         buf_printf(out, " (%.*s)", (int)part->text.len, part->text.at);

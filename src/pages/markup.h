@@ -22,7 +22,8 @@ static inline void markup_add(struct buf *out, const char *markup)
 void markup_html_within(struct buf *out, const struct wording *wording,
                         const struct accounts *accounts, const struct names *names, size_t max);
 
-/* Appends the beginning of the text as one line without marks, at most PREVIEW_MAX bytes. */
+/* Appends the beginning of the text as one line, at most PREVIEW_MAX bytes. Styles are left out.
+ * Struck words keep their marks, because "do ~~not~~ restart" means the opposite without them. */
 enum { PREVIEW_MAX = 1024 };
 void markup_preview(struct buf *out, const struct wording *wording,
                     const struct accounts *accounts);

@@ -253,9 +253,9 @@ describe('pushes', { concurrency: true }, () => {
     await must(node, `DELETE /api/rooms/${left}/members/di`, author);
     await write(await roomWith(), '@di never a member');
     const edited = await mention(di, 'at 11');
-    await change('PATCH', edited, { text: '@di at 12' });
+    await change('PATCH', edited, { text: '@di at ~~11~~ 12' });
     const [{ payload }] = await assertPushed(di.device, [edited]);
-    assert.deepEqual([payload.notification.body, payload.app_badge], ['@di at 12', 1]);
+    assert.deepEqual([payload.notification.body, payload.app_badge], ['@di at ~~11~~ 12', 1]);
   });
 
   test('the title of a group conversation says that others read it, too', limit, async () => {

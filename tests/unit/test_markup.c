@@ -496,6 +496,11 @@ static void the_mentions_of_a_text_are_returned(void **state)
         {"@Ingrid-Marie B", "Ingrid-Marie Berg", true},
         {"谢谢@ana", "Ana", true},
         {"@李雷你好", "李雷", true},
+        {"ל@דנה", "דנה", true},
+        {"@森様", "森", true},
+        {"@森田さん", "森", false},
+        {"@عبد الله", "عبد الله حسن", true},
+        {"@عبد الرحمن", "عبد الله حسن", false},
         {"@Ola", "Ola Nordmann", true},
         {"@olanordmann", "Ola Nordmann", true},
         {"@Ola Nordmann", "Ola", false},
@@ -712,11 +717,12 @@ static void any_bytes_are_handled(void **state)
 
 /* ---- previews ---- */
 
-static void a_preview_is_one_line_without_marks(void **state)
+static void a_preview_is_one_line_that_keeps_strikes(void **state)
 {
     (void)state;
     static const struct example examples[] = {
-        {"**a**  ~~b~~\n\n`c`", "a b c"},
+        {"**a**  ~~b~~\n\n`c`", "a ~~b~~ c"},
+        {"- ~~**a** [b](http://c/d)~~ e", "- ~~a b (c)~~ e"},
         {"so:\n- a\n- b\n1. c", "so: - a - b 1. c"},
         {"> can you?\nyes", "> can you? yes"},
         {"```sql\nselect 1;\n```", "select 1;"},
@@ -764,7 +770,7 @@ int main(void)
         cmocka_unit_test(no_message_is_longer_than_the_limit_as_markup),
         cmocka_unit_test(a_text_with_too_much_markup_is_shown_as_written),
         cmocka_unit_test(any_bytes_are_handled),
-        cmocka_unit_test(a_preview_is_one_line_without_marks),
+        cmocka_unit_test(a_preview_is_one_line_that_keeps_strikes),
     };
     return cmocka_run_group_tests(tests, begin, NULL);
 }
