@@ -42,6 +42,29 @@ export class Completion {
     everyone: "the same as @all",
   };
 
+  /** The server takes no @ or # after a letter (text_is_inside_word), except after these:
+   * Hebrew, Arabic, the scripts without blanks, and the selectors that end emoji. */
+  static JOINING = new RegExp("[\\ufe00-\\ufe0f\\u0590-\\u06ff\\u0e00-\\u109f\\u1100-\\u11ff" +
+    "\\u1780-\\u17ff\\u2e80-\\ua4cf\\ua960-\\ua97f\\uac00-\\ud7ff\\uf900-\\ufaff\\uff66-\\uffdc" +
+    "\\u{1b000}-\\u{1b2ff}\\u{20000}-\\u{3ffff}]", "u");
+
+  /** Does the server read a name after this text and sign?
+   * @param {string} text @param {string} sign */
+  static mayFollow(text, sign) {
+    const last = [...text.slice(-2)].pop() ?? " ";
+    if ((sign === "@" ? "@" : "#&/").includes(last)) return false;
+    return !/[\p{L}\p{Mn}\p{Mc}\p{N}\p{Join_C}]/u.test(last) || Completion.JOINING.test(last);
+  }
+
+  /** Does a person match only inside a word, as Hopson does for "@ops"? In scripts that join their
+   * words, such a match is usually meant. @param {Choice} choice @param {string} word */
+  static isChance({ label, value }, word) {
+    const wanted = Options.fold(word.slice(1));
+    if (word[0] !== "@" || !/^\p{Ll}/u.test(wanted)) return false;
+    const before = Options.fold(`${label} ${value}`).split(wanted).slice(0, -1);
+    return before.every((text, i) => /\p{Ll}$/u.test(i > 0 ? wanted + text : text));
+  }
+
   /** The word that a text ends with, if it can be completed. A colon after a letter, a digit or a
    * colon is part of a time or an address. One letter after it is a smiley such as :D or :-D. A
    * name may go on with a surname. @param {string} text */
@@ -49,7 +72,9 @@ export class Completion {
     const name = /(?<!\w)(?:@[^\s@#]+ [\p{Lu}\p{Lo}]|[@#])[^\s@#]*$/u;
     const emoji = /(?<![\p{L}\p{N}:]):(?!-\D)[\w+-]{2,}$/u;
     text = text.replaceAll("＠", "@").replaceAll("＃", "#");
-    return (name.exec(text) ?? emoji.exec(text))?.[0] ?? "";
+    const found = name.exec(text);
+    if (found && Completion.mayFollow(text.slice(0, found.index), found[0][0])) return found[0];
+    return emoji.exec(text)?.[0] ?? "";
   }
 
   /** Unlike setRangeText, this can be undone with Ctrl+Z.
@@ -62,7 +87,9 @@ export class Completion {
   }
 
   /** Does the text end in code or in a URL? @param {string} text */
-  static isLiteral(text) { return /`|(:\/\/|www\.)\S*$/.test(text.replace(/(`+)[^]*?\1/g, " ")); }
+  static isLiteral(text) {
+    return /`|(:\/\/|www\.|mailto:)\S*$/i.test(text.replace(/(`+)[^]*?\1/g, " "));
+  }
 
   get typed() { return this.area?.value.slice(0, this.area.selectionEnd) ?? ""; }
 
@@ -130,7 +157,11 @@ export class Completion {
   }
 
   show(isLate = false) {
-    this.options.show(this.word ? this.list().slice(0, 8) : [], isLate);
+    const { options, word } = this;
+    options.show(word ? this.list().slice(0, 8) : [], isLate);
+    // With no row selected, Enter sends the text as it is.
+    const { chosen, isMoved } = options;
+    if (chosen && !isMoved && Completion.isChance(chosen, word)) options.select(-1);
     this.check();
   }
 
@@ -141,9 +172,9 @@ export class Completion {
 
   /** Places the list above its box, or closes it if the cursor has left the word. */
   check() {
-    const { list, chosen } = this.options;
+    const { list, choices } = this.options;
     if (this.word && (this.typed !== this.before || !this.area?.isConnected)) return this.close();
-    const place = chosen && this.area?.closest(".box")?.getBoundingClientRect();
+    const place = choices[0] && this.area?.closest(".box")?.getBoundingClientRect();
     list.togglePopover(!!place);
     if (place) Object.assign(list.style, { left: `${place.left}px`, top: `${place.top - 6}px`, maxWidth: `${place.width}px`, maxHeight: `${place.top - 14}px` });
   }
@@ -155,7 +186,9 @@ export class Completion {
     if (word[0] === ":") Emoji.list?.use(choice);
     const hasBlank = area.value[before.length] === " ";
     const start = before.length - word.length, end = before.length + Number(hasBlank);
-    Completion.replace(area, start, end, `${choice.value} `);
+    // "Thanks.@kari.berg" would be an e-mail address.
+    const isAddress = /^@.*\./.test(choice.value) && /\w[._%+-]+$/.test(before.slice(0, start));
+    Completion.replace(area, start, end, `${isAddress ? " " : ""}${choice.value} `);
   }
 
   /** Presses the Enter key that has waited for the server. */
@@ -185,12 +218,14 @@ export class Completion {
       const mayChange = this.waiting && (!chosen || (word[0] === "@" && !options.isMoved));
       if (mayChange && event.isTrusted && !Box.isTouched()) return this.hasEnter = true;
     }
-    if (!chosen) return false;
+    if (!options.choices.length) return false;
     if (key === "Escape") {
       this.dismissed = before.slice(0, before.length - word.length + 1);
       this.close();
     } else if (key === "Tab" && !shiftKey) {
-      this.choose(chosen);
+      this.choose(chosen ?? options.choices[0]);
+    } else if (!chosen && !shiftKey && /^Arrow(Up|Down)/.test(key)) {
+      options.move(key === "ArrowUp" ? options.choices.length - 1 : 0);
     } else {
       return options.onKey(event);
     }
