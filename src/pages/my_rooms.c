@@ -271,7 +271,7 @@ struct counting {
     struct live *live;
     const struct my_summary *summary;
     uint64_t open;      /* the open room, or 0 */
-    uint64_t unread;    /* messages that are not mentions, in rooms that are not muted */
+    uint64_t unread;    /* messages in unmuted rooms, without mentions and followed replies */
     uint64_t open_only; /* those of them in the open room */
     uint64_t watched;   /* see my_rooms_make */
     uint64_t coming;    /* the replies after it */
@@ -300,7 +300,8 @@ static void count_room(struct counting *counting, bool is_open, struct slice mar
     if (is_open && reader_looks(counting->live)) return;
     if (counts.mentions == 0 && counts.messages == 0 && !stands_out) return;
     add_rule(&counting->mine->css, mark, counts.messages, counts.mentions);
-    uint64_t others = counts.messages > counts.mentions ? counts.messages - counts.mentions : 0;
+    uint64_t counted = counts.mentions + counts.replies_in_room; /* by count_totals */
+    uint64_t others = counts.messages > counted ? counts.messages - counted : 0;
     counting->unread += others;
     if (is_open) counting->open_only = others;
 }

@@ -341,29 +341,35 @@ void inbox_each(const struct inbox_reader *reader, uint64_t room, unsigned parts
 
 struct counting {
     struct unread unread;
-    uint64_t first_seq; /* of the first mention */
+    bool counts_lines; /* the person is in the room, and has not muted it */
+    uint64_t from;     /* seq of the first unread line, else of the first mention, else 0 */
 };
 
+/* Gets all mentions before the first reply. */
 static void count_item(void *owner, const struct inbox_item *item)
 {
     struct counting *counting = owner;
-    if (item->thread != 0)
-        counting->unread.replies++;
-    else if (counting->unread.mentions++ == 0)
-        counting->first_seq = item->seq;
+    if (item->thread == 0) {
+        counting->unread.mentions++;
+        if (counting->from == 0) counting->from = item->seq;
+        return;
+    }
+    counting->unread.replies++;
+    if (counting->counts_lines && counting->from != 0 && item->seq >= counting->from)
+        counting->unread.replies_in_room++;
 }
 
 struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
 {
-    struct counting counting = {.first_seq = 0};
     struct looking looking;
-    if (!look(&looking, reader, room)) return counting.unread;
+    if (!look(&looking, reader, room)) return (struct unread){.messages = 0};
+    bool is_in_room = reader->account == NULL || looking.membership != NULL;
+    struct counting counting = {.counts_lines = is_in_room && !looking.is_muted,
+                                .from = first_unread(looking.position, looking.membership)};
     give_all(&looking, INBOX_MENTIONS | INBOX_REPLIES, count_item, &counting);
-    uint64_t from = first_unread(looking.position, looking.membership);
-    if (from == 0) from = counting.first_seq;
-    if (from == 0 || looking.is_muted || (reader->account != NULL && looking.membership == NULL))
-        return counting.unread;
-    counting.unread.messages = inbox_count_lines(reader, looking.room, looking.position, from);
+    if (counting.from == 0 || !counting.counts_lines) return counting.unread;
+    counting.unread.messages =
+        inbox_count_lines(reader, looking.room, looking.position, counting.from);
     if (looking.room->is_direct) counting.unread.mentions += counting.unread.messages;
     return counting.unread;
 }

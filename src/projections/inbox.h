@@ -51,6 +51,7 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader);
 
 struct unread {
     uint64_t messages, mentions, replies;
+    uint64_t replies_in_room; /* the replies that `messages` counts, too */
 };
 
 /* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody

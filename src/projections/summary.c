@@ -59,6 +59,7 @@ static bool put(struct summary *summary, uint64_t room, struct unread unread)
     summary->total.messages += unread.messages - before.messages;
     summary->total.mentions += unread.mentions - before.mentions;
     summary->total.replies += unread.replies - before.replies;
+    summary->total.replies_in_room += unread.replies_in_room - before.replies_in_room;
     size_t place = place_of(summary, room), size = sizeof *summary->rows;
     if (!has_any(before)) {
         summary->rows = mem_grow(summary->rows, (summary->count + 1) * size);

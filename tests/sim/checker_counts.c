@@ -139,13 +139,14 @@ static bool is_count(const struct comparing *c, const char *what, struct unread 
                      struct unread right)
 {
     if (is.messages == right.messages && is.mentions == right.mentions &&
-        is.replies == right.replies)
+        is.replies == right.replies && is.replies_in_room == right.replies_in_room)
         return true;
-    errmsg_set(c->errmsg,
-               "%s, %s, %s: messages, mentions and replies are %" PRIu64 " %" PRIu64 " %" PRIu64
-               " instead of %" PRIu64 " %" PRIu64 " %" PRIu64,
-               c->node->name, name_of(c->person), what, is.messages, is.mentions, is.replies,
-               right.messages, right.mentions, right.replies);
+    errmsg_set(
+        c->errmsg,
+        "%s, %s, %s: messages, mentions, replies and replies in the room are %" PRIu64 " %" PRIu64
+        " %" PRIu64 " %" PRIu64 " instead of %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64,
+        c->node->name, name_of(c->person), what, is.messages, is.mentions, is.replies,
+        is.replies_in_room, right.messages, right.mentions, right.replies, right.replies_in_room);
     return false;
 }
 
@@ -154,6 +155,7 @@ static void add_verdict(struct unread *unread, const struct oracle_verdict *verd
     unread->messages += verdict->is_unread;
     unread->mentions += verdict->mention == ORACLE_UNREAD;
     unread->replies += verdict->reply == ORACLE_UNREAD;
+    unread->replies_in_room += verdict->reply == ORACLE_UNREAD && verdict->is_unread;
 }
 
 /* A visitor's summary lacks the rooms that have only unread messages. */
