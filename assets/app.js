@@ -4,11 +4,13 @@ import { Box } from "./box.js";
 import { nodes, serving } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
 import { Mover } from "./mover.js";
+import { nextFrame } from "./next_frame.js";
 import { Outbox } from "./outbox.js";
 import { heartbeatMs, overrideClients, setHeartbeatMs } from "./overrides.js";
 import { PushDevice } from "./push_device.js";
 import { rare } from "./rare.js";
 import { Store } from "./store.js";
+import { decodeAndShowTitle } from "./title.js";
 import { Wake } from "./wake.js";
 /** @import { Answer, Message } from "./outbox.js" */
 
@@ -100,7 +102,8 @@ export const hooks = {
   /** @type {(() => void)[]} after each change of the page */
   afterPatch: [],
   /** For functions that read positions, which makes the browser compute its layout. They run once
-   * for each frame that it draws, not for each change. @type {(() => void)[]} */
+   * for each frame that it draws, not for each change. In the background a timer runs them.
+   * @type {(() => void)[]} */
   afterFrame: [],
   /** @type {(() => void)[]} whenever the log is found at the place where its room opens */
   placed: [],
@@ -110,9 +113,9 @@ export const hooks = {
 /** @param {(() => void)[]} list */
 export const run = list => { for (const hook of list) hook(); };
 
-let isDrawn = 0;
+let awaitsFrame = false;
 function afterFrame() {
-  isDrawn = 0;
+  awaitsFrame = false;
   run(hooks.afterFrame);
 }
 
@@ -124,13 +127,15 @@ export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
   localStorage: /** @type {any} */ (store),
   sessionStorage: /** @type {any} */ (new Store("sessionStorage")),
   transport: Line,
+  decode: decodeAndShowTitle,
   heartbeatIntervalMs: PATIENCE_MS,
   dom: {
     onPatchStart: () => run(hooks.beforePatch),
     onBeforeElUpdated: (from, to) => { for (const hook of hooks.beforeUpdate) hook(from, to); },
     onPatchEnd: () => {
       run(hooks.afterPatch);
-      isDrawn ||= requestAnimationFrame(afterFrame);
+      if (!awaitsFrame) nextFrame(afterFrame);
+      awaitsFrame = true;
     },
   },
   // This must be a function. To a plain object the client would add the parameters of joins, and

@@ -8,8 +8,8 @@
 // others. If the reader has scrolled up, this script puts them back. Then it loads them again,
 // because they may have changed.
 //
-// The client walks over the whole page at each change. So this script removes the oldest messages
-// when there are many and the reader is at the newest. They are loaded again when needed.
+// The client walks over the whole page at each change. So when there are many messages, this script
+// keeps only the newest and those around the reader's place. The others are loaded again if needed.
 import { Days } from "./days.js";
 import { Lines } from "./lines.js";
 
@@ -18,11 +18,13 @@ import { Lines } from "./lines.js";
 export class Log {
   static RETRY_MS = 1000; // after a busy node returned no messages
   static AHEAD_SCREENS = 2;
-  static RISING_SCREENS = 5; // above a reader who has scrolled up
+  static RISING_SCREENS = 5; // above a reader who is scrolling up
   static AHEAD_PX = 200; // at the room's end, where most readers never scroll
   static FAR_PX = 80; // from the newest message, a button appears that leads back
   static LINES_MAX = 200;
-  static LINES_KEPT = 100;
+  static RISING_LINES_MAX = 600; // higher, because removing lines below a reader can stop a swipe
+  static LINES_KEPT = 100; // for a reader at the end
+  static PAGE_LINES = 50; // the server sends this many at once
 
   /**
    * @param {object} world
@@ -52,7 +54,7 @@ export class Log {
     this.gone = 0; // the room's messages up to this number were deleted
     this.isUp = false; // the reader has scrolled up
     this.at = 0; // the log's last known scrollTop
-    this.hasRisen = false; // the reader, not a script, has scrolled up from the end
+    this.risenAt = 0; // the newest message when the reader, not a script, last scrolled up; or 0
     /** @type {string | undefined} id of the room's first line, if cut() has removed it */
     this.start = undefined;
     // A request of an earlier connection will not be answered.
@@ -65,6 +67,7 @@ export class Log {
   get list() { return document.querySelector("#messages"); }
   get lines() { return [...this.list?.children ?? []]; }
   get top() { return this.log?.getBoundingClientRect().top ?? 0; }
+  get height() { return this.log?.clientHeight ?? 0; }
   /** On a phone, a panel may cover the log. */
   get isShown() {
     const { log } = this;
@@ -72,6 +75,16 @@ export class Log {
   }
   /** Nodes of release 0.2.0 do not name the room in the log. */
   get shownRoom() { return this.log && (this.log.dataset.room ?? document.querySelector(".head h1")?.textContent); }
+
+  /** Has the reader scrolled up, and has less than a page of messages arrived since? */
+  get isRising() {
+    const [line] = this.lines.slice(-Log.PAGE_LINES);
+    return !!line && Lines.number(line) <= this.risenAt;
+  }
+  /** Holes are filled within this distance from the screen. */
+  get aheadPx() { return this.isUp ? Log.AHEAD_SCREENS * this.height : Log.AHEAD_PX; }
+  /** Older messages are loaded up to this distance above the screen. */
+  get abovePx() { return this.isRising ? Log.RISING_SCREENS * this.height : this.aheadPx; }
 
   /** The topmost visible line. */
   get topmost() {
@@ -93,8 +106,9 @@ export class Log {
 
   /** @param {boolean} [isEvent]  the browser reports it, so the reader may have done it */
   scrolled(isEvent) {
-    const at = this.log?.scrollTop ?? 0;
-    this.hasRisen = at < 0 && (this.hasRisen || (!!isEvent && at < this.at));
+    const at = this.log?.scrollTop ?? 0, last = this.list?.lastElementChild;
+    if (at >= 0) this.risenAt = 0;
+    else if (isEvent && at < this.at && last) this.risenAt = Lines.number(last);
     this.at = at;
     if (!this.isShown) return;
     this.isUp = at < 0;
@@ -113,7 +127,7 @@ export class Log {
 
   /** Call this after each change of the page. */
   restore() {
-    const { held, log, place, shownRoom } = this, { from, to, gone = 0 } = log?.dataset ?? {};
+    const { held, log, shownRoom } = this, { from, to, gone = 0 } = log?.dataset ?? {};
     const isRoom = shownRoom !== this.room, page = `${from} ${to}`;
     if (isRoom) this.enter();
     else if (held[0]?.isConnected === false) this.putBack();
@@ -122,10 +136,16 @@ export class Log {
     this.gone = Number(gone);
     this.page = page;
     this.isPlace = false;
+    this.settle();
+  }
+
+  /** Updates the edges after lines have come or gone, and returns to the reader's place. */
+  settle() {
+    const { place } = this;
     for (const set of [this.edges, this.stale]) for (const line of set) if (!line.isConnected) set.delete(line);
     Days.addTo(this.edges);
     this.mark();
-    if (!isRoom && place?.line.isConnected && this.isShown) this.put(place.line, place.top - this.top);
+    if (place?.line.isConnected && this.isShown) this.put(place.line, place.top - this.top);
   }
 
   enter() {
@@ -138,7 +158,7 @@ export class Log {
   /** Puts back the older lines that a join has removed. */
   putBack() {
     const { lines, held } = this, [first] = lines;
-    for (const line of lines) this.edges.delete(line);
+    for (const line of lines.slice(1)) this.edges.delete(line);
     if (!this.place && !held.includes(first)) this.world.onSkip();
     if (!this.place || !first) return;
     const older = held.filter(line => Lines.number(line) < Lines.number(first));
@@ -186,28 +206,72 @@ export class Log {
   more() {
     const { log } = this, first = this.list?.firstElementChild;
     if (!log || this.asked || !this.isShown) return;
-    const { top, bottom, height } = log.getBoundingClientRect();
-    const ahead = this.isUp ? Log.AHEAD_SCREENS * height : Log.AHEAD_PX;
+    const { top, bottom } = log.getBoundingClientRect(), ahead = this.aheadPx;
     for (const edge of this.edges) {
       const at = edge.getBoundingClientRect().top, above = edge.previousElementSibling;
       if (above && at > top - ahead && at < bottom + ahead) return at > top ? this.load("newer", above.id) : this.load("older", edge.id);
     }
-    const far = top - (this.hasRisen ? Log.RISING_SCREENS * height : ahead);
+    const far = top - this.abovePx;
     const isNear = !first || first.getBoundingClientRect().bottom > far, [stale] = this.stale;
     if (isNear && !this.isAtStart()) this.load("older", first?.id ?? "");
     else if (stale) this.load("newer", stale.id, isAnswered => isAnswered && this.stale.delete(stale));
   }
 
-  /** Removes the oldest lines if there are too many. The first one that stays names its sender, and
-   * is too far up to be loaded again at once. */
+  /** Removes the lines that the reader does not need, if there are too many. */
   cut() {
-    const { lines } = this;
-    if (lines.length <= Log.LINES_MAX || this.isUp || this.asked) return;
-    const far = this.isShown ? this.top - Log.AHEAD_PX : Infinity;
-    const first = lines.slice(0, 1 - Log.LINES_KEPT).reverse().find(line => line.querySelector(".who") && line.getBoundingClientRect().bottom < far);
+    const { lines, edges } = this;
+    if (lines.length <= (this.isRising ? Log.RISING_LINES_MAX : Log.LINES_MAX)) return;
+    this.hold();
+    const kept = new Set([...this.newest, ...this.near, ...this.used]);
+    // The line after a hole must name its sender.
+    for (const line of kept) {
+      const above = line.previousElementSibling;
+      if (above && !line.matches(".first") && !edges.has(line)) kept.add(above);
+    }
+    if (lines.length - kept.size < Log.PAGE_LINES) return;
     if (this.isAtStart()) this.start = lines[0].id;
-    while (first?.previousElementSibling) first.previousElementSibling.remove();
-    this.mark();
+    for (const [i, line] of lines.entries()) {
+      if (!kept.has(line)) line.remove();
+      else if (line.previousElementSibling && !kept.has(lines[i - 1])) edges.add(line);
+    }
+    this.settle();
+  }
+
+  /** The lines at the room's end. They fill more than the screen. */
+  get newest() {
+    const { lines, list } = this, end = list?.getBoundingClientRect().bottom ?? 0;
+    const screen = this.between(end - this.height - Log.AHEAD_PX, end);
+    return [...lines.slice(this.isUp ? -Log.PAGE_LINES : -Log.LINES_KEPT), ...screen];
+  }
+
+  /** The lines around the reader's place, as far as more() would load them again. */
+  get near() {
+    const { lines, place, log } = this;
+    if (!place || !log) return [];
+    const { top, bottom } = log.getBoundingClientRect(), at = lines.indexOf(place.line);
+    if (this.isShown) return this.between(top - this.abovePx, bottom + this.aheadPx);
+    return lines.slice(Math.max(at - Log.PAGE_LINES, 0), at + Log.PAGE_LINES);
+  }
+
+  /** The lines that are selected, have the focus, or play a file. */
+  get used() {
+    const selection = getSelection();
+    const range = selection?.type === "Range" ? selection.getRangeAt(0) : null;
+    // A selection of the whole page would include all later messages.
+    const isInList = range && this.list?.contains(range.commonAncestorContainer);
+    return this.lines.filter(line => (isInList && range.intersectsNode(line)) ||
+      line.contains(document.activeElement) ||
+      [...line.querySelectorAll("video"), ...line.querySelectorAll("audio")]
+        .some(media => !media.paused));
+  }
+
+  /** The lines between two heights on the screen, and one more on each side.
+   * @param {number} top @param {number} bottom */
+  between(top, bottom) {
+    if (!this.isShown) return [];
+    const { lines } = this, boxes = lines.map(line => line.getBoundingClientRect());
+    return lines.filter((_, i) =>
+      (boxes[i + 1] ?? boxes[i]).bottom >= top && (boxes[i - 1] ?? boxes[i]).top <= bottom);
   }
 
   /** The stylesheet hides the start of the room while lines below it are missing. */

@@ -4,6 +4,7 @@
 // With accounts, the server draws it and stores the choices.
 import { Box } from "./box.js";
 import { rare } from "./rare.js";
+import { Recent } from "./recent.js";
 /** @import { Store } from "./store.js" */
 
 /** @typedef {{number: number, room: string, sender: string, text: string, title?: string,
@@ -29,8 +30,8 @@ export class Notices {
     /** @type {(pushed: boolean) => boolean} true on a device that gets a push instead */
     this.isSilent = () => false;
     this.room = "";
-    this.told = new Set(); // message numbers; the server repeats unread ones on a new connection
-    this.seen = new Set(); // message numbers that a tab with the focus has shown
+    this.told = new Recent(); // the server repeats unread messages on a new connection
+    this.seen = new Recent(); // messages that a tab with the focus has shown
     /** @type {Map<number, {room: string, notification?: Notification}>} open, or about to be */
     this.shown = new Map();
     this.tabs = new BroadcastChannel("livetea notices");

@@ -34,6 +34,7 @@ export class Places {
     this.path = location.pathname;
     this.isByKeys = false;
     this.hiddenLine = 0; // the "New" line when the page was hidden
+    this.hiddenCount = 0; // the number of missed messages at that time
     /** @type {number | undefined} */
     this.timer = undefined;
     this.follow(true);
@@ -46,9 +47,12 @@ export class Places {
       addEventListener(type, ({ target }) => { if (target instanceof Node && log.log?.contains(target)) this.stop(); }, { passive: true });
     }
     // A hidden page follows new messages. Its reader has not seen them, so go back to the first.
-    document.addEventListener("visibilitychange", () => {
-      if (document.hidden) this.hiddenLine = missed.line;
-      else if (!log.isUp && missed.line !== this.hiddenLine) this.wantsUnread = true;
+    // This must run before the listener of Attention, which would report the end as read.
+    addEventListener("visibilitychange", () => {
+      const { line, count } = missed; // after a burst the server may know only the count
+      const hasMissed = line !== this.hiddenLine || (!line && count !== this.hiddenCount);
+      if (document.hidden) [this.hiddenLine, this.hiddenCount] = [line, count];
+      else if (!log.isUp && hasMissed) this.wantsUnread = true;
     }, true);
     // To follow the link would add an entry to the browser's history.
     document.addEventListener("click", event => {

@@ -3,6 +3,7 @@
 import style from "style-quotes";
 import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
+import { Recent } from "./recent.js";
 
 addStyle(style);
 
@@ -33,7 +34,7 @@ export class Quotes {
     /** @type {Set<number>} numbers that were requested since the last recheck */
     this.asked = new Set();
     /** @type {Set<number>} a reply that was under way may still have their text */
-    this.removed = new Set();
+    this.removed = new Recent();
     this.isAsking = false;
     setInterval(() => this.recheck(), Quotes.RECHECK_MS);
   }

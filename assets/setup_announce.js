@@ -1,6 +1,7 @@
 // For screen readers: names the page that has opened, and the senders of messages elsewhere.
 import { hooks, say } from "./app.js";
 import { Ask } from "./ask.js";
+import { Recent } from "./recent.js";
 
 const QUIET_MS = 1000; // browsers report changes to screen readers with a delay
 const KEPT_MS = 10_000;
@@ -68,7 +69,7 @@ hooks.beforeUpdate.push((from, to) => {
 
 // ---- messages elsewhere ----
 
-const told = new Set(); // message numbers; the server repeats unread ones on a new connection
+const told = new Recent(); // the server repeats unread messages on a new connection
 say.on("notice", ({ number, room: path, sender, title = `#${decodeURI(path.slice(1))}` }) => {
   if (told.has(number)) return;
   told.add(number);

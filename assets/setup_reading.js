@@ -4,6 +4,7 @@ import { Attention } from "./attention.js";
 import { Days } from "./days.js";
 import { Log } from "./log.js";
 import { Missed } from "./missed.js";
+import { nextFrame } from "./next_frame.js";
 import { hasPendingLink } from "./overrides.js";
 import { Panel } from "./panel.js";
 import { Places } from "./places.js";
@@ -79,7 +80,7 @@ function showLog() {
 }
 
 /** Waits for the end of a patch, because one within a room may change nothing on the page. */
-function showLogSoon() { requestAnimationFrame(isLeaving() ? showLogSoon : showLog); }
+function showLogSoon() { nextFrame(isLeaving() ? showLogSoon : showLog); }
 
 document.addEventListener("scroll", ({ target }) => {
   if (target !== log.log) return;
@@ -89,7 +90,7 @@ document.addEventListener("scroll", ({ target }) => {
 }, { capture: true, passive: true });
 document.addEventListener("visibilitychange", showLog);
 for (const type of ["focus", "blur", "resize"]) addEventListener(type, showLog);
-for (const type of ["phx:page-loading-stop", "popstate"]) addEventListener(type, () => requestAnimationFrame(showLogSoon));
+for (const type of ["phx:page-loading-stop", "popstate"]) addEventListener(type, () => nextFrame(showLogSoon));
 
 hooks.start.push(showLog);
 hooks.joined.push(() => {
@@ -104,7 +105,7 @@ hooks.params.push(() => ({
 hooks.beforePatch.push(() => log.hold());
 hooks.afterPatch.push(() => log.restore());
 hooks.afterFrame.push(() => {
-  if (!places.isBusy) log.cut();
+  if (!places.isBusy || !log.isShown) log.cut();
   days.show();
   showLog();
 });
