@@ -90,7 +90,9 @@ document.addEventListener("scroll", ({ target }) => {
 }, { capture: true, passive: true });
 document.addEventListener("visibilitychange", showLog);
 for (const type of ["focus", "blur", "resize"]) addEventListener(type, showLog);
-for (const type of ["phx:page-loading-stop", "popstate"]) addEventListener(type, () => nextFrame(showLogSoon));
+for (const type of ["phx:page-loading-stop", "popstate"]) {
+  addEventListener(type, () => nextFrame(showLogSoon));
+}
 
 hooks.start.push(showLog);
 hooks.joined.push(() => {

@@ -241,11 +241,12 @@ test('a patch or a link in a text lands on an old message, from another room and
     await shows(tab, old[i]);
   }
   assert.ok(tab.events('around').length <= 4);
-  await until('all holes are closed, and the lines are in order', async () => {
-    const numbers = (await tab.messages()).map(({ id }) => Number(id.slice(2))), hole = numbers.findIndex((number, i) => number !== old[i + 1]);
-    if (hole >= 0) await tab.page.locator(`#m-${numbers[hole - 1]}`).evaluate(line => line.scrollIntoView());
-    return hole < 0;
-  });
+  for (let i = 1; i < 400; i += 20) {
+    const next = old.slice(i, i + 21).map(number => `m-${number}`);
+    await until('the holes close, and the lines are in order', async () =>
+      (await tab.messages()).map(({ id }) => id).join().includes(next.join()));
+    await tab.page.locator(`#${next.at(-1)}`).evaluate(line => line.scrollIntoView());
+  }
   await patch(tab, '/links');
   await tab.page.locator('#messages .body a[href$="/999999"]').click();
   await tab.page.getByText('That message is not in this room.').waitFor();
