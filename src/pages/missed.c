@@ -200,7 +200,10 @@ void missed_look(struct missed *missed, struct live *live, const struct room_sha
     bool is_unseen = missed->count > 0 && missed->from >= from;
     if (is_unseen && next_line(live, missed->from) != missed->from) missed_end(missed);
     bool is_free = missed->from == 0 || (missed->is_away && missed->from < from);
-    if (is_free) put_line(missed, live, shared, from);
+    if (is_free)
+        put_line(missed, live, shared, from);
+    else if (is_unseen && missed->at == 0) /* until the line appears, a button shows the count */
+        missed->count = count_lines(live, shared, missed->from);
 }
 
 void missed_older(struct missed *missed, const struct room_shared *history, bool is_at_start)

@@ -145,6 +145,7 @@ test('tabs in the background or scrolled up stay small, and lose nothing', limit
   });
   t.diagnostic(`DOM nodes at the end, in the background, scrolled up: ${sizes.join(', ')}`);
   assert.deepEqual(await inSight(up), place);
+  await atEnd.page.mouse.move(640, 20); // an unattended page reads nothing
   await hasUnread(atEnd, 0);
 
   await setHidden(hidden, false);
@@ -189,6 +190,9 @@ test('a room that a thread covers stays small, and keeps its place', limit, asyn
   await tab.page.goBack();
   await tab.page.locator('#log').waitFor();
   await equals('the place is the same', () => inSight(tab), place);
+  // The button appears only if the first messages came in a burst.
+  await until('no button has a wrong count', async () =>
+    /^(250 new messages)?$/.test(await tab.page.locator('#missed').innerText()));
   await readDown(tab, numbers);
 });
 
