@@ -2,7 +2,6 @@
 import { hooks, live, outbox, say } from "./app.js";
 import { Early } from "./early.js";
 import { Kept } from "./kept.js";
-import { Lines } from "./lines.js";
 import { links, remember } from "./setup_links.js";
 import { box, boxes } from "./setup_messages.js";
 import { isLeaving, isLive, log, missed, reading } from "./setup_reading.js";
@@ -55,7 +54,7 @@ function showEarly(isUrgent) {
   kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
   const last = kept.root.querySelector("#messages > li:last-child");
   const first = kept.root.querySelector("#outgoing > li");
-  if (first && last && !Lines.isOwn(last)) Unsent.addHead(first);
+  if (first && last && !Unsent.goesOn(last)) Unsent.addHead(first);
 }
 
 /** @param {number} [id]  only this copy */

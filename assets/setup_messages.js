@@ -51,3 +51,12 @@ outbox.onSent = ({ id }, number) => {
   box.sent(id, number);
   for (const one of boxes) one.showAbout();
 };
+
+// A visitor's name is in each page's token, and tabs send each other's unsent messages. So a tab
+// with an earlier name loads the new one.
+const visitor = document.querySelector(".foot .me[href='/'] .name")?.textContent;
+if (visitor) {
+  const tabs = new BroadcastChannel(`${person} name`);
+  tabs.onmessage = ({ data }) => { if (data !== visitor) location.reload(); };
+  tabs.postMessage(visitor);
+}

@@ -37,7 +37,7 @@ export class Unsent {
     list.replaceChildren();
     for (const message of messages) this.addLine(list, message);
     const last = this.box.lines?.lastElementChild, first = list.querySelector(".m:not(.change)");
-    if (first && !(last && Lines.isOwn(last))) Unsent.addHead(first);
+    if (first && !(last && Unsent.goesOn(last))) Unsent.addHead(first);
     this.showProgress();
   }
 
@@ -52,11 +52,19 @@ export class Unsent {
     }
   }
 
+  /** The name under which this page sends. The reader's earlier lines may have another one. */
+  static get sender() { return document.querySelector(".foot .me .name")?.textContent ?? "You"; }
+
+  /** Can a new message stand under this line's head? @param {Element} line */
+  static goesOn(line) { return Lines.isOwn(line) && Lines.sender(line) === Unsent.sender; }
+
   /** Adds the sender's name and picture, without which the line would belong to the person above.
    * @param {Element} line */
   static addHead(line) {
-    const own = Lines.me && document.querySelector(`${Lines.LISTS} .first.${Lines.me} .ava`), head = Ask.add(line, "div", "", "meta");
-    Ask.add(head, "span", Lines.name(Lines.me) || "You", "who");
+    const heads = [...document.querySelectorAll(`${Lines.LISTS} .first`)];
+    const own = heads.find(Unsent.goesOn)?.querySelector(".ava");
+    const head = Ask.add(line, "div", "", "meta");
+    Ask.add(head, "span", Unsent.sender, "who");
     line.classList.add("first");
     line.prepend(...own ? [own.cloneNode(true)] : [], head);
   }

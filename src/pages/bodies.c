@@ -150,21 +150,24 @@ static struct shared *make(const struct bodies *bodies, const struct event *even
 
 bool bodies_begins_run(const struct bodies *bodies, const struct event *event)
 {
-    return event->run == 0 || bot_marks_is_bot(bodies_accounts(bodies), event);
+    if (event->run == 0 || bot_marks_is_bot(bodies_accounts(bodies), event)) return true;
+    /* A panel makes its own runs. */
+    return bodies != NULL && bodies->shown_in == IN_ROOM && bodies->follows_same_name != NULL &&
+           !bodies->follows_same_name(bodies->owner, event);
 }
 
 struct shared *bodies_get(struct bodies *bodies, const struct event *event, bool has_head,
                           struct buf *scratch)
 {
-    /* The first message after midnight has a head even if the sender goes on. Midnight depends on
-     * the time zone, so that HTML is not shared. */
-    if (bodies == NULL || bodies->older != NULL || has_head != bodies_begins_run(bodies, event))
-        return make(bodies, event, has_head, scratch);
+    if (bodies == NULL || bodies->older != NULL) return make(bodies, event, has_head, scratch);
     if (bodies->ring == NULL) bodies->ring = mem_new_array(PAGE_MESSAGES, sizeof *bodies->ring);
     struct body *body = &bodies->ring[event->seq % PAGE_MESSAGES];
-    if (body->number != event->number) {
+    /* The first message after midnight has a head even if the sender goes on, and midnight depends
+     * on the time zone. */
+    if (body->number != event->number || body->has_head != has_head) {
         shared_unref(body->markup);
         *body = (struct body){.number = event->number,
+                              .has_head = has_head,
                               .markup = make(bodies, event, has_head, scratch)};
     }
     return shared_ref(body->markup);

@@ -13,6 +13,7 @@
 
 struct body {
     uint64_t number; /* of the message; 0 = empty entry */
+    bool has_head;   /* see bodies_get */
     struct shared *markup;
 };
 
@@ -30,6 +31,9 @@ struct bodies {
     /* Finds any message of the room. The caller releases it with message_drop.
      * NULL = such messages count as removed. */
     bool (*find)(void *owner, uint64_t number, struct message *message);
+    /* Is the room's previous message known to have the same `sender` as this one?
+     * NULL = nobody changes their name. */
+    bool (*follows_same_name)(void *owner, const struct event *message);
     void *owner;
     struct accounts *const *accounts; /* where the thread keeps its newest table, or NULL */
     struct catalog *const *catalog;   /* the same */
@@ -55,7 +59,7 @@ static inline bool bodies_find(const struct bodies *bodies, uint64_t number,
 }
 
 /* Does the message get a head in every time zone? A bot's always does, so that alerts stand apart.
- * Accepts NULL. */
+ * So does the first under a new name, although its stored `run` goes on. Accepts NULL. */
 bool bodies_begins_run(const struct bodies *bodies, const struct event *event);
 
 /* Returns a new reference to the HTML of a message: its text, the quoted line and the reactions.

@@ -1,8 +1,8 @@
 /* A message in the log, rendered once for all readers of a room in a time zone.
  *
  * The first message of a day contains the day line, so that the stream consists of messages only.
- * The message and the time zone decide whether it has a day line and a head (picture, name and
- * time). Only the day's name ("Today") changes, at midnight.
+ * The message, the one before it and the time zone decide whether it has a day line and a head
+ * (picture, name and time). Only the day's name ("Today") changes, at midnight.
  */
 #pragma once
 #include "base/zone.h"

@@ -272,6 +272,37 @@ static bool room_find_quoted(void *owner, uint64_t number, struct message *messa
     return rooms_read(room->rooms, room->access, number, message);
 }
 
+struct name_check {
+    const struct event *message;
+    bool is_same;
+};
+
+static bool on_previous(void *owner, const struct event *previous, struct slice bytes)
+{
+    struct name_check *check = owner;
+    (void)bytes;
+    check->is_same = previous->seq + 1 == check->message->seq && /* the store may be behind */
+                     slice_equal(previous->sender, check->message->sender);
+    return false;
+}
+
+static bool room_follows_same_name(void *owner, const struct event *message)
+{
+    const struct room *room = owner;
+    const struct recent_messages *recent = &room->recent;
+    uint64_t first_seq = recent->next_seq - recent->count;
+    if (message->seq > first_seq && message->seq <= recent->next_seq) {
+        const struct message *previous = recent_at(recent, message->seq - 1 - first_seq);
+        return slice_equal(previous->event.sender, message->sender);
+    }
+    struct event_reader *reader = room->rooms->thread->reader;
+    struct name_check check = {.message = message};
+    if (event_reader_begin(reader, NULL) != 0) return false;
+    int rv = event_reader_before(reader, room->access, message->seq, 1, on_previous, &check);
+    event_reader_end(reader);
+    return rv == 0 && check.is_same;
+}
+
 static void tell_change(const struct room *room, const struct event *message)
 {
     struct room_waiter *waiter, *next;
@@ -514,6 +545,7 @@ static struct room *new_room(struct rooms *rooms, struct room_access *access)
     recent_init(&room->recent);
     room->bodies.recent = &room->recent;
     room->bodies.find = room_find_quoted;
+    room->bodies.follows_same_name = room_follows_same_name;
     room->bodies.owner = room;
     room->bodies.accounts = &rooms->thread->accounts;
     room->bodies.catalog = &rooms->thread->catalog;
