@@ -83,8 +83,17 @@ export class Links {
    * @param {Event} event */
   link({ target }) {
     const link = target instanceof Element && target.closest("a[href]:not([href^='#'])");
-    const isOurs = link instanceof HTMLAnchorElement && this.world.nodes.includes(link.origin);
+    const isOurs = link instanceof HTMLAnchorElement && this.nodeOf(link);
     return isOurs && !link.closest(".files, .viewer") ? link : null;
+  }
+
+  /** Returns the origin under which this page knows a link's node. The other name of this machine
+   * has its own cookies, so the reader would be somebody else there.
+   * @param {HTMLAnchorElement} link */
+  nodeOf(link) {
+    /** @param {string} origin */
+    const place = origin => origin.replace(/\/\/localhost(?=:|$)/, "//127.0.0.1");
+    return this.world.nodes.find(node => place(node) === place(link.origin));
   }
 
   /** @param {HTMLAnchorElement | URL} link */
@@ -92,9 +101,10 @@ export class Links {
 
   /** @param {Event} event */
   direct(event) {
-    const link = this.link(event), node = this.world.pageAt();
-    // The client opens the first kind over its connection. The second names its node on purpose.
-    if (!link || link.matches("[data-phx-link], .lost a")) return;
+    const link = this.link(event);
+    if (!link || link.matches("[data-phx-link]")) return; // the client opens it over its connection
+    // "Connection lost" names its nodes on purpose.
+    const node = link.matches(".lost a") ? this.nodeOf(link) : this.world.pageAt();
     link.target = "";
     if (link.origin !== node) link.href = node + Links.path(link);
   }

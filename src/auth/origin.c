@@ -109,6 +109,23 @@ bool origin_by_address(char out[URL_MAX + 1], const char *http, const char *addr
     return len > 0 && len <= URL_MAX;
 }
 
+const char *origin_local_name(struct slice host)
+{
+    struct slice name = slice_cut(&host, ':');
+    if (slice_is(name, "localhost")) return "localhost";
+    return slice_is(name, "127.0.0.1") ? "127.0.0.1" : NULL;
+}
+
+bool origin_by_local_name(char out[URL_MAX + 1], const char *http, const char *name)
+{
+    struct slice rest = slice_from(http);
+    if (name == NULL || !slice_take(&rest, "http://") || origin_local_name(rest) == NULL)
+        return false;
+    rest = slice_skip(rest, slice_find(rest, ':'));
+    int len = snprintf(out, URL_MAX + 1, "http://%s%.*s", name, (int)rest.len, rest.at);
+    return len > 0 && len <= URL_MAX;
+}
+
 static size_t kept(const struct origins *origins)
 {
     return origins->count < ORIGINS_MAX ? origins->count : ORIGINS_MAX;

@@ -63,6 +63,14 @@ bool origin_host_is_address(struct slice host, const struct sockaddr *address);
  * False for loopback addresses, and for https, since the certificate would not match. */
 bool origin_by_address(char out[URL_MAX + 1], const char *http, const char *address);
 
+/* Returns "localhost" or "127.0.0.1" if `host`, from a Host header, is that one. Else NULL. */
+const char *origin_local_name(struct slice host);
+
+/* Makes a member's URL for a page at `name`, a result of origin_local_name: "http://127.0.0.1:4001"
+ * and "localhost" give "http://localhost:4001". False if `name` is NULL, for a member at any other
+ * host, and for https. */
+bool origin_by_local_name(char out[URL_MAX + 1], const char *http, const char *name);
+
 /* Adds a member's URL and its URL by address. `http` is empty for a member that has been away since
  * this node started. Its pages need this node all the more, so it is taken to have our port. */
 void origins_keep(struct origins *origins, const char *http, const char *address);

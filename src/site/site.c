@@ -32,6 +32,7 @@ struct visit { /* a page being prepared; its room may have to be loaded first */
     struct room_access *room; /* NULL if the page shows none */
     struct cookie cookie;
     uint64_t markers_until_ms; /* see wait_for_markers */
+    const char *local_name;    /* of the page's host: see origin_local_name */
     bool by_address;           /* the browser used this node's IP address to open the page */
     bool may_compress;
     struct zone own_zone; /* see struct live_get */
@@ -139,8 +140,9 @@ static void add_machine_names(struct buf *nodes, const struct cluster_status *cl
 }
 
 /* The URLs that a page can use if its node goes away. A browser that opened the page by this node's
- * IP address may be unable to resolve the members' names, so it also gets their IP addresses. */
-static struct slice nodes_of(struct site *site, bool by_address)
+ * IP address may be unable to resolve the members' names, so it also gets their IP addresses.
+ * localhost and 127.0.0.1 have separate cookies, so a page at one of them stays at that name. */
+static struct slice nodes_of(struct site *site, bool by_address, const char *local_name)
 {
     const struct report *report = site->thread->report;
     const struct config *config = site->thread->config;
@@ -158,8 +160,10 @@ static struct slice nodes_of(struct site *site, bool by_address)
         bool has_other = origin_by_address(url, member->http, member->address);
         if (has_other && strcmp(url, member->http) != 0) add_node(&site->nodes, url);
     }
-    for (size_t i = 0; i < cluster->members_count; i++)
-        add_node(&site->nodes, cluster->members[i].http);
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const char *http = cluster->members[i].http;
+        add_node(&site->nodes, origin_by_local_name(url, http, local_name) ? url : http);
+    }
     return buf_slice(&site->nodes);
 }
 
@@ -216,7 +220,7 @@ static struct frame frame_of(struct site *site, struct slice title, struct slice
 static void respond_plain(struct request_context *ctx, int status, struct slice title)
 {
     struct site *site = ctx->api->site;
-    struct frame frame = frame_of(site, title, nodes_of(site, false));
+    struct frame frame = frame_of(site, title, nodes_of(site, false, NULL));
     respond_page(ctx, status, &frame, NULL);
 }
 
@@ -344,7 +348,8 @@ static void on_rendered(struct live_get *get)
     size_t csrf_len = tokens.len;
     token_add_session(&tokens, &site->thread->keys, &visit->cookie.session);
 
-    struct frame frame = frame_of(site, buf_slice(&site->title), nodes_of(site, visit->by_address));
+    struct frame frame = frame_of(site, buf_slice(&site->title),
+                                  nodes_of(site, visit->by_address, visit->local_name));
     frame.csrf = slice_first(buf_slice(&tokens), csrf_len);
     frame.session = slice_skip(buf_slice(&tokens), csrf_len);
     frame.cluster = slice_from(site->thread->overview->cluster);
@@ -571,6 +576,7 @@ static struct visit *visit_new(struct request_context *ctx, const struct http_re
                             .waiter.on_ready = on_visit_ready};
     visit->may_compress =
         route_may_compress(&visit->address) && may_compress(site->thread->config, request);
+    visit->local_name = origin_local_name(request->host);
     visit->by_address = conn_ends(ctx->conn, &there, &here) &&
                         origin_host_is_address(request->host, (const struct sockaddr *)&here);
     /* If a bot has taken this person's name since, the page asks for another one. */

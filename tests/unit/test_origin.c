@@ -119,6 +119,22 @@ static void a_member_has_a_url_by_address(void **state)
     assert_false(origin_by_address(url, "http://tea-1:4000", long_name));
 }
 
+static void a_local_member_has_a_url_under_the_name_of_the_page(void **state)
+{
+    char url[URL_MAX + 1];
+    const char *name = origin_local_name(slice_of("localhost:4002"));
+    (void)state;
+    assert_true(origin_by_local_name(url, "http://127.0.0.1:4001", name));
+    assert_string_equal(url, "http://localhost:4001");
+    assert_true(origin_by_local_name(url, "http://localhost", "127.0.0.1"));
+    assert_string_equal(url, "http://127.0.0.1");
+    assert_false(origin_by_local_name(url, "https://127.0.0.1:4001", name));
+    assert_false(origin_by_local_name(url, "http://127.0.0.10:4001", name));
+    assert_false(origin_by_local_name(url, "", name));
+    assert_false(origin_by_local_name(url, "http://127.0.0.1:4001", NULL));
+    assert_null(origin_local_name(slice_of("localhost.example:4002")));
+}
+
 /* Strangers cannot decide what these names resolve to. */
 static void names_of_this_node(void **state)
 {
@@ -249,6 +265,7 @@ int main(void)
         cmocka_unit_test(a_member_that_was_never_heard_has_our_port),
         cmocka_unit_test(a_page_was_opened_by_the_address_of_this_node),
         cmocka_unit_test(a_member_has_a_url_by_address),
+        cmocka_unit_test(a_local_member_has_a_url_under_the_name_of_the_page),
         cmocka_unit_test(names_of_this_node),
         cmocka_unit_test(only_browsers_must_use_a_name_of_this_node),
         cmocka_unit_test(a_page_may_use_the_node_that_it_came_from),
