@@ -263,7 +263,11 @@ export class Box {
   /** @param {KeyboardEvent} event */
   onKey(event) {
     const { target, key } = event, isInThread = target instanceof Element && !!target.closest("#panel");
-    if (Box.isLost(event) && isInThread === this.isThread) this.area?.focus({ preventScroll: true });
+    if (Box.isLost(event) && isInThread === this.isThread) {
+      /** @type {HTMLElement | null} A new visitor has the field for a name in place of the box. */
+      const field = this.area ?? document.querySelector("input#compose");
+      field?.focus({ preventScroll: true });
+    }
     const isComposing = event.isComposing || event.keyCode === 229; // Enter ends the composition
     if (!this.area || target !== this.area || isComposing || event.defaultPrevented) return;
     if (key === "Escape" && this.about) this.cancel();

@@ -138,6 +138,7 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_account = principal->kind == PRINCIPAL_ACCOUNT,
         .is_visitor = name.len > 0 && principal->kind != PRINCIPAL_ACCOUNT,
         .is_admin = principal->is_admin,
+        .node = sidebar->node,
         .is_outdated = visitor->live->reader->is_outdated,
         .words = route_words(visitor->live->route),
     };

@@ -37,6 +37,7 @@ struct visitor_view {
     bool has_name, may_rename, is_login; /* a login has a fixed name */
     bool is_account, is_admin;
     bool is_visitor;   /* has a name, but no account */
+    struct slice node; /* that serves the page */
     struct slice team; /* its name; empty if it has none */
     bool is_founder;   /* the only person of the chat, in a room for newcomers */
     struct suggested_room {
