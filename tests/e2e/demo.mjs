@@ -1,12 +1,11 @@
 // scripts/demo shows each kind of failure, and says what it did to writes.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import fs from 'node:fs';
 import net from 'node:net';
-import os from 'node:os';
 import path from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
-import { freePorts, program, top } from '../lib/cluster.mjs';
+import { top } from '../lib/cluster.mjs';
+import { demoEnv } from '../lib/demo.mjs';
 import { json, postJson } from '../lib/http.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -37,13 +36,7 @@ const leader = () => until('all nodes are well and agree', async () => {
 }, 20_000);
 
 before(async () => {
-  const ports = await until('six ports in a row are free', async () => {
-    const some = await freePorts(6);
-    return some[5] === some[0] + 5 && some;
-  });
-  env = { PATH: process.env.PATH, DEMO_BIN: program, DEMO_HTTP_BASE: ports[0] - 1,
-    DEMO_CLUSTER_BASE: ports[3] - 1,
-    DEMO_RUN: fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-')) };
+  env = await demoEnv();
   await demo('up');
 }, limit);
 afterEach(() => demo('heal'), limit);
