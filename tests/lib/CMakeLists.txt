@@ -21,6 +21,7 @@ target_link_libraries(livetea_page_fixture PRIVATE livetea_compiler)
 add_library(livetea_room_fixture STATIC room_fixture.c)
 target_link_libraries(livetea_room_fixture PUBLIC livetea_fake_host livetea_app PkgConfig::CMOCKA)
 target_link_libraries(livetea_room_fixture PRIVATE livetea_compiler)
+target_link_options(livetea_room_fixture INTERFACE -Wl,--wrap=event_reader_begin)
 
 add_library(livetea_test_server STATIC test_server.c)
 target_link_libraries(livetea_test_server PUBLIC livetea_web PkgConfig::CMOCKA)

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "pages/room_shared.h"
+#include "store/event_store.h"
 
 struct room_fixture fixture;
 
@@ -17,6 +18,16 @@ void web_thread_to_domain(struct web_thread *thread, struct msg *msg)
         memcpy(fixture.closed_first, room->room, room->room_len);
     }
     mem_free(msg); /* requests for a tail are ignored, because tests send tails themselves */
+}
+
+/* The thread has no event store. */
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
+int __wrap_event_reader_begin(struct event_reader *reader, struct event_meta *meta);
+int __wrap_event_reader_begin(struct event_reader *reader, struct event_meta *meta)
+{
+    (void)reader;
+    (void)meta;
+    return ERR_CLOSED;
 }
 
 /* ---- the browser ---- */
