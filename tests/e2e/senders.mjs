@@ -90,13 +90,23 @@ test('stored history has the right names, also beyond the cache', limit, async (
   await tab.context.close();
 });
 
-test('without scripts, a page that begins below a heading names the sender', limit, async () => {
-  for (let i = 0; i < 51; i++) await node.post('plain', 'more');
-  const { page, context } = await browser.tab({ javaScriptEnabled: false });
-  await page.goto(`${node.url}/plain`);
-  const name = page.locator('#messages > :first-child').getByText('tester');
-  assert.ok((await name.boundingBox()).width > 20);
-  await context.close();
+test('the first line after a gap names its sender', limit, async () => {
+  for (let i = 0; i < 20; i++) await node.post('gap', 'tall\n'.repeat(20), { sender: 'Alice' });
+  const tab = await browser.visit(node.url, '/gap');
+  await tab.page.locator('#messages > :first-child').scrollIntoViewIfNeeded();
+  await tab.drawn();
+  await tab.page.evaluate('liveSocket.disconnect()');
+  for (let i = 0; i < 51; i++) await node.post('gap', 'missed', { sender: 'Bob' });
+  // The page may fill the gap soon, so look at once.
+  const shown = await tab.page.evaluate(() => new Promise(resolve => {
+    new MutationObserver(() => {
+      const name = document.querySelector('.edge ~ .body > .sr');
+      if (name) resolve(name.offsetWidth > 1 && name.textContent);
+    }).observe(document.body, { childList: true, subtree: true });
+    window.liveSocket.connect();
+  }));
+  assert.equal(shown, 'Bob: ');
+  await tab.context.close();
 });
 
 test('a new visitor can type their name at once', limit, async () => {
