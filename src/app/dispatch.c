@@ -381,6 +381,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     browser->kind = USER_BROWSER;
     conn_set_lifetime(conn, login_open_ms(api->thread->config));
     page_socket_init(&browser->socket, viewers_host(api->thread->viewers), conn, csrf);
+    site_read_session_id(api, request, browser->socket.proven);
     LOCAL_BUF(cluster, HTTP_LINE_MAX);
     memcpy(browser->socket.cluster, api->thread->overview->cluster, OVERVIEW_CLUSTER);
     browser->socket.is_of_other_cluster =
