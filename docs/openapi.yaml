@@ -536,6 +536,7 @@ paths:
                 blocks: &slackList {type: array, description: In Slack's format, items: {type: object, additionalProperties: true}}
                 attachments: *slackList
                 mrkdwn: {type: boolean, default: true}
+                link_names: {type: boolean, description: A bare @all in an attachment mentions everybody}
                 username: {type: string}
                 channel: {type: string, description: A room's name or key, example: '#ops'}
       responses: &webhookResponses
@@ -2470,6 +2471,8 @@ components:
               files_full: {type: boolean, description: Its disk has less room than `files.min_free`}
               lacks_files: {type: boolean, description: It has not fetched all files yet}
               problems: {type: array, items: *text, description: 'The checks that fail on its machine: see operations.md'}
+              setting_warnings: {type: array, items: *text, description: Its doubtful settings. Private; empty otherwise}
+              bot_warnings: {type: array, items: *text, description: The bots that it has refused. Private; empty otherwise}
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}
               other_cluster:
                 type: boolean

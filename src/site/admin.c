@@ -33,6 +33,7 @@ struct admin_row {
 
 struct admin_page {
     struct form_view f;
+    struct slice refused_bots;
     struct admin_tab tabs[TABS];
     struct admin_period periods[PERIODS];
     struct form_choice rules[SIGN_IN_RULES];
@@ -267,6 +268,20 @@ static void fill_backup(struct form_page *page, struct admin_page *view)
     view->backup = form_page_keep(page);
 }
 
+/* Several nodes may have refused the same bot. */
+static void fill_refused_bots(struct form_page *page, struct admin_page *view)
+{
+    const struct overview *overview = page->ctx->thread->overview;
+    for (size_t i = 0; i < overview->nodes_count; i++) {
+        for (struct slice rest = slice_from(overview->nodes[i].warnings.bots); rest.len > 0;) {
+            struct slice line = slice_cut(&rest, '\n');
+            if (slice_search(buf_slice(&page->text), line) == page->text.len)
+                buf_printf(&page->text, "%.*s ", (int)line.len, line.at);
+        }
+    }
+    view->refused_bots = form_page_keep(page);
+}
+
 /* Shows what `livetea status` says, unless all is well. */
 static void fill_health(struct form_page *page, struct admin_page *view)
 {
@@ -302,6 +317,7 @@ static void respond(void *owner, const struct audit *audit)
     if (view.on_log) fill_log(page, &view, audit);
     fill_backup(page, &view);
     fill_health(page, &view);
+    fill_refused_bots(page, &view);
     form_page_render(page, &render);
     admin_render(&render, &view, NULL);
     form_page_respond(page, "Administration");
