@@ -252,8 +252,8 @@ void site_respond_behind(struct request_context *ctx, const struct http_request 
 {
     respond_unavailable(
         ctx, request->path,
-        slice_of(
-            "This node cannot reach the others, and may not know your session or this room yet."));
+        slice_of("This node cannot reach the others, and may not know your session, your link or "
+                 "this room yet."));
 }
 
 bool site_is_open(const struct request_context *ctx)
