@@ -1739,13 +1739,13 @@ paths:
       summary: Scripts, styles and pictures
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}, example: favicon.svg}
-      responses: &file
+      responses: &asset
         '200': {description: The file}
         '404': {$ref: '#/components/responses/Text'}
   /favicon.ico:
-    get: {tags: [Pages], summary: The icon, responses: *file}
+    get: {tags: [Pages], summary: The icon, responses: *asset}
   /robots.txt:
-    get: {tags: [Pages], summary: Keeps search engines out, responses: *file}
+    get: {tags: [Pages], summary: Keeps search engines out, responses: *asset}
 
 components:
   securitySchemes:
@@ -2052,15 +2052,18 @@ components:
       properties:
         type:
           type: string
-          enum: [message_edited, message_removed, reaction_changed, reaction_removed, room_described,
-            description_removed, account_created, token_set, account_deactivated, room_created,
-            room_renamed, room_archived, room_default_set, members_added, member_removed, room_marked,
-            messages_expired, room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
-            message_pinned, picture_set, notifications_set, push_key_made, push_subscribed, push_ended,
-            thread_followed, team_named, status_set, sign_in_rule_set, factor_set, factor_ended,
-            code_used, provider_allowed, provider_refused, settings_shared, slack_user_set,
-            contact_set, slack_channel_set]
-          description: Messages have none
+          x-extensible-enum: [message_edited, message_removed, reaction_changed, room_described,
+            reaction_removed, description_removed, account_created, token_set, account_deactivated,
+            accounts_enabled, account_activated, account_erased, login_set, name_set, role_set,
+            password_set, identity_linked, session_began, session_renewed, invitation_made,
+            reset_link_made, credential_ended, room_created, room_renamed, room_archived,
+            room_default_set, members_added, member_removed, room_marked, messages_expired,
+            room_retention_set, room_deleted, retention_set, purge_began, purge_ended,
+            message_pinned, picture_set, notifications_set, push_key_made, push_subscribed,
+            push_ended, thread_followed, team_named, status_set, sign_in_rule_set, factor_set,
+            factor_ended, code_used, provider_allowed, provider_refused, settings_shared,
+            slack_user_set, contact_set, slack_channel_set]
+          description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
         imported: *imported
@@ -2087,7 +2090,10 @@ components:
         in_room: *in_room
         about: {type: integer, format: int64, minimum: 1, description: Number of the message or description that it changes}
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
-        v: {type: integer, enum: [3, 4], description: The data format whose rules the event follows (formats.md)}
+        v:
+          type: integer
+          x-extensible-enum: [3, 4]
+          description: The data format whose rules it follows (formats.md). Later releases add more
         removed: *removed
         hash:
           type: string
@@ -2258,9 +2264,9 @@ components:
         expires_at: {type: string, format: date-time, description: 'A token has none. For a lapsed session, it is in the past'}
         token: {type: string, description: Of a new session or token}
         url: {type: string, description: Of a new invitation or reset link}
-        full_name: &imported {type: string, description: Only with the first link of an imported person}
-        slack_id: *imported
-        email: *imported
+        full_name: &fromSlack {type: string, description: Only with the first link of an imported person}
+        slack_id: *fromSlack
+        email: *fromSlack
         role: {type: string, enum: [member, admin]}
         uses_left: {type: integer, description: Of an invitation}
         by: {type: string, description: Who made a listed invitation}

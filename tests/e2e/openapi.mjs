@@ -6,6 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Validator } from '@seriousme/openapi-schema-validator';
+import { parse, parseDocument, visit } from 'yaml';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { png, upload as uploadFile } from '../lib/files.mjs';
 import { transferTo } from '../lib/members.mjs';
@@ -22,6 +23,21 @@ const tagged = tag => operations.filter(([, { tags }]) => tags[0] === tag);
 
 test('the description is valid OpenAPI', async () => {
   assert.deepEqual(await new Validator().validate(api.whole), { valid: true });
+});
+
+test('parsers of YAML 1.1, such as PyYAML, read the same description', () => {
+  const text = fs.readFileSync(path.join(top, 'docs/openapi.yaml'), 'utf8'), anchors = [];
+  visit(parseDocument(text), { Node: (_, { anchor }) => { if (anchor) anchors.push(anchor); } });
+  assert.deepEqual(anchors.filter((one, i) => anchors.indexOf(one) < i), []);
+  assert.deepEqual(parse(text, { version: '1.1' }), api.whole);
+});
+
+test('it names each type of event, and allows those of later releases', () => {
+  const { type, v } = api.whole.components.schemas.Event.properties;
+  const table = fs.readFileSync(path.join(top, 'src/chat/kinds.h'), 'utf8');
+  assert.deepEqual([type.enum, v.enum], [undefined, undefined]);
+  assert.deepEqual(['message_sent', ...type['x-extensible-enum']],
+    [...table.matchAll(/X\(EVENT_\w+, "(\w+)"/g)].map(([, name]) => name));
 });
 
 test('it has exactly the routes of the program', () => {
@@ -366,6 +382,9 @@ describe('a cluster answers as described', () => {
     for (const step of ['deactivate', 'activate', 'deactivate']) await operator(`POST /api/accounts/{login}/${step}`, 200);
     await operator('DELETE /api/invitations/{number}', 200, { params: { number: id } });
     for (const name of ['DELETE /api/bots/{name}', 'DELETE /api/accounts/{login}']) await operator(name, 200);
+    const everything = { query: 'after=0&kinds=all',
+      headers: { authorization: `Bearer ${team.token()}` } };
+    assert.match((await api.ask(one, 'GET /api/events', 200, everything)).text, /session_began/);
   });
 
   test('rooms and their members', limit, async t => {
