@@ -192,7 +192,7 @@ static void take_bot_post(struct request_context *ctx, const struct http_request
                  log_quote(room, sizeof room, buf_slice(&key)));
         context_error(ctx, 404, chat_rejection_code(CHAT_NO_ROOM), "%s",
                       is_title ? "That is a private room's title. Use the room's key."
-                               : slack_channel_explain(result));
+                               : slack_channel_explain(result, target.room));
     }
 }
 

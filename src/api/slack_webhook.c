@@ -87,7 +87,11 @@ static void add_detour(struct webhook *webhook, struct slice channel)
     slack_channel_add_name(&name, channel);
     buf_add(&webhook->post.text, slice_of("(For "));
     if (name.len > 0) buf_printf(&webhook->post.text, "`#%.*s`, ", (int)name.len, name.at);
-    buf_add(&webhook->post.text, slice_of("a room that this bot cannot find.)\n"));
+    if (slack_channel_is_reserved(channel))
+        buf_printf(&webhook->post.text, "`%.*s`, whose name is reserved here.)\n", (int)channel.len,
+                   channel.at);
+    else
+        buf_add(&webhook->post.text, slice_of("a room that this bot cannot find.)\n"));
 }
 
 static enum channel_result find_room(struct webhook *webhook, const struct http_request *request,
@@ -130,13 +134,14 @@ static bool take_room(struct webhook *webhook, const struct http_request *reques
     } else if (result == CHANNEL_UNDECIDED) {
         reject_as_chat(webhook, CHAT_BUSY);
     } else if (result == CHANNEL_PERSON || result == CHANNEL_NOBODY) {
-        reject(webhook, 404, "user_not_found", slack_channel_explain(result));
+        reject(webhook, 404, "user_not_found", slack_channel_explain(result, channel));
     } else if (ctx->route != ROUTE_WEBHOOK || (channel.len > 0 && follows_channel(request))) {
-        reject(webhook, 404, "channel_not_found", slack_channel_explain(result));
+        reject(webhook, 404, "channel_not_found", slack_channel_explain(result, channel));
     } else if (result == CHANNEL_MISSING) {
         reject_as_chat(webhook, CHAT_ROOM_INVALID);
     } else {
-        reject(webhook, 404, chat_rejection_code(CHAT_NO_ROOM), slack_channel_explain(result));
+        reject(webhook, 404, chat_rejection_code(CHAT_NO_ROOM),
+               slack_channel_explain(result, channel));
     }
     return result == CHANNEL_FOUND;
 }
@@ -165,7 +170,8 @@ static void take_payload(struct webhook *webhook, const struct http_request *req
     struct slice channel = json_text(payload, "channel");
     bool has_own_room = webhook->ctx->route == ROUTE_WEBHOOK;
     if (has_own_room && webhook->post.room.len == 0) {
-        reject_as_chat(webhook, CHAT_ROOM_INVALID);
+        bool is_reserved = slack_channel_is_reserved(webhook->url_room);
+        reject_as_chat(webhook, is_reserved ? CHAT_ROOM_RESERVED : CHAT_ROOM_INVALID);
     } else if (!has_own_room && channel.len == 0) {
         reject(webhook, 400, "no_channel", "This URL has no room, so the body needs a 'channel'.");
     } else if (take_room(webhook, request, channel) && take_thread(webhook, request, payload)) {

@@ -81,6 +81,8 @@ static void post_rooms(struct request_context *ctx, const struct params *params)
         text_escape_url(&path, typed);
     } else if (room != NULL) {
         side_add_path(&path, room_access_name(room));
+    } else if (room_name_is_reserved(typed)) {
+        buf_add(&path, slice_of("/?e=reserved_room"));
     } else {
         buf_add(&path, slice_of("/?e=invalid_room"));
     }

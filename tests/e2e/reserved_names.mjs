@@ -31,3 +31,23 @@ test('the API', limit, async () => {
   }
   await refuses('/api/rooms/a!/messages', {}, 422, 'invalid_room', /Use only letters/);
 });
+
+test("webhooks, and Slack's Web API", limit, async () => {
+  await refuses(`/api/hooks/status/${token}`, {}, 422, 'invalid_room');
+  await refuses(`/hooks/${token}`, { channel: '#status' }, 404, 'channel_not_found');
+  await refuses('/api/chat.postMessage', { channel: '#status' }, 200, 'channel_not_found');
+  await request(`${url}/api/hooks/lobby/${token}?follow_channel=true`,
+    { method: 'POST', body: JSON.stringify({ channel: '#status', text: 'down' }) });
+  const { text } = await request(`${url}/api/rooms/lobby/messages`);
+  assert.match(text, /For `#status`, whose name is reserved/);
+});
+
+test("the home page's form, without scripts", limit, async () => {
+  const home = await request(url);
+  const [, name, csrf] = /name="(\w*csrf\w*)" value="(.*?)"/.exec(home.text);
+  const headers = { cookie: home.headers['set-cookie'][0].split(';')[0], origin: url,
+    'content-type': 'application/x-www-form-urlencoded' };
+  const body = `room=Status&${name}=${csrf}`;
+  const { location } = (await request(`${url}/rooms`, { method: 'POST', headers, body })).headers;
+  assert.match((await request(url + location)).text, /name is reserved/);
+});

@@ -134,7 +134,7 @@ bool call_find_room(struct slack_call *call, const char *name, bool is_old)
     slack_channel_add_name(&post->room, channel);
     return (result != CHANNEL_UNDECIDED || call_catch_up(call)) &&
            call_fail(call, is_user ? "user_not_found" : "channel_not_found",
-                     slack_channel_explain(result));
+                     slack_channel_explain(result, channel));
 }
 
 bool call_find_message(struct slack_call *call, const char *name, uint64_t *number)

@@ -204,8 +204,17 @@ enum channel_result slack_channel_check(struct request_context *ctx, struct slic
     return is_room ? CHANNEL_FOUND : slack_channel_find(&key, ctx, channel, CHANNEL_TO_WRITE);
 }
 
-const char *slack_channel_explain(enum channel_result result)
+bool slack_channel_is_reserved(struct slice channel)
 {
+    (void)slice_take(&channel, "#");
+    (void)slice_take(&channel, CHANNEL_PUBLIC);
+    return channel.len <= ROOM_TITLE_MAX && room_name_is_reserved(channel);
+}
+
+const char *slack_channel_explain(enum channel_result result, struct slice channel)
+{
+    if (result == CHANNEL_MISSING && slack_channel_is_reserved(channel))
+        return chat_rejection_message(CHAT_ROOM_RESERVED);
     if (result == CHANNEL_PERSON)
         return "'channel' names a person, but this URL is a room's. Use /hooks/TOKEN.";
     if (result == CHANNEL_NOBODY)

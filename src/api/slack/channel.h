@@ -41,6 +41,8 @@ enum channel_result slack_channel_check(struct request_context *ctx, struct slic
  * bot_refused_msg. The functions above do this for the messages that they refuse. */
 void slack_channel_warn(struct request_context *ctx, struct slice name, bool needs_public);
 /* An error message for a result other than CHANNEL_FOUND. */
-const char *slack_channel_explain(enum channel_result result);
+const char *slack_channel_explain(enum channel_result result, struct slice channel);
 /* Appends the name of a channel that was not found, if it can be a room's and is not a token. */
 void slack_channel_add_name(struct buf *out, struct slice channel);
+/* Is it a name that no public room can have, such as "#status"? */
+bool slack_channel_is_reserved(struct slice channel);
