@@ -254,9 +254,10 @@ static size_t take_reference(const struct scan *scan)
 /* A bare "@name" that was not a mention. */
 static size_t take_quiet_name(const struct scan *scan)
 {
-    struct slice rest = slice_skip(scan->rest, 1);
+    struct slice rest = scan->rest;
     size_t len = 0;
-    if (follows_letter(scan)) return 0;
+    if (!slice_take(&rest, "@") && !slice_take(&rest, "＠")) return 0;
+    if (text_is_inside_word(slack_text_last(scan->text))) return 0;
     while (rest.len > 0) {
         uint32_t point = text_next(&rest);
         if (text_kind(point) >= TEXT_LETTER)
@@ -268,6 +269,7 @@ static size_t take_quiet_name(const struct scan *scan)
     if (len == 0 ||
         (len <= 3 && slice_to_u64(slice_first(slice_skip(scan->rest, 1), len - 1), &number)))
         return 0;
+    if (follows_letter(scan)) buf_add_char(scan->text->out, ' '); /* or no code would begin */
     size_t start = scan->text->out->len;
     buf_add(scan->text->out, slice_first(scan->rest, len));
     slack_text_style(scan->text, start, SLACK_CODE);
@@ -280,7 +282,7 @@ static size_t take_quoted_everybody(const struct scan *scan)
 {
     static const char *const names[] = {"all", "channel", "everyone", "here"};
     struct slice name = scan->rest;
-    if (!scan->text->is_quoting || follows_letter(scan)) return 0;
+    if (!scan->text->is_quoting || text_is_inside_word(slack_text_last(scan->text))) return 0;
     if (!slice_take(&name, "@") && !slice_take(&name, "＠")) return 0;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         size_t len = strlen(names[i]);
@@ -373,8 +375,8 @@ static size_t take_outside_code(const struct scan *scan)
     char c = scan->rest.at[0];
     switch (c) {
     case '`': return take_code(scan);
+    case '\xef': /* may begin a wide "@" */
     case '@': return has(scan, SLACK_QUIET) ? take_quiet_name(scan) : take_quoted_everybody(scan);
-    case '\xef': return take_quoted_everybody(scan); /* the wide "＠" begins so */
     case '#': return take_heading(scan);
     case ':': return char_at(scan->rest, 1) == '/' ? take_address(scan) : take_emoji(scan);
     case '\n':

@@ -229,7 +229,7 @@ group('pasting', () => {
     await becomes(() => tab.text, `${text}\n`);
     await tab.box.fill('');
     await tab.page.keyboard.press('Control+Shift+v');
-    assert.equal(await tab.text, text.replaceAll('~', ''));
+    assert.equal(await tab.text, text);
   });
 
   test('too much to convert stays plain, and a hint says so', limit, async () => {

@@ -155,6 +155,7 @@ static void only_mentions_mention(void **state)
         {TEXT("Fire<!channel>now <!group> <!here|here>"), "Fire @channel now @channel @here"},
         {TEXT("@kari, see <https://x.example|ask @here>"), "@kari, see ask `@here` https://x.example"},
         {LITERAL("<!here> at @babel/core. a@b.example @5"), "@here at `@babel/core`. a@b.example @5"},
+        {LITERAL("ל@all ＠ａｌｌ！"), "ל `@all` `＠ａｌｌ`！"},
         {LINE(WORDS("@all ") ",{'type':'broadcast','range':'channel'}," WORDS("s")), "`@all` @channel s"}};
     (void)state;
     CHECK(AS_TEXT, examples);
