@@ -39,7 +39,7 @@ export class Lines {
 
   /** @param {Element} line */
   static sender(line) {
-    const who = Lines.head(line)?.querySelector(".who") ?? line.querySelector(".body > .sr");
+    const who = line.querySelector(".body > b.sr") ?? Lines.head(line)?.querySelector(".who");
     return who?.textContent?.replace(/: $/, "") ?? "";
   }
 
