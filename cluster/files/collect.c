@@ -88,6 +88,7 @@ void collect_tick(struct files *files, uint64_t now_ms)
     struct pass pass = {.files = files};
     struct event_meta meta;
     struct event first;
+    if (files->view.id == 0) return; /* the first view brings the trusted date */
     if (event_reader_begin(files->reader, &meta) != 0) return;
     if (collection->bucket == FILE_BUCKETS && is_due(files, meta.number, now_ms))
         collection->bucket = 0;
