@@ -51,6 +51,8 @@ endfunction()
 livetea_e2e(failover core ELECTIONS)
 livetea_e2e(promises core ELECTIONS)
 livetea_e2e(conversation core ELECTIONS)
+livetea_e2e(try_it core ELECTIONS)
+livetea_e2e(page_tokens core)
 livetea_e2e(stock_clients core)
 livetea_e2e(mentions core)
 foreach(name checkers search hooks hidden_room names rooms_api api_changes commands entry_points)
@@ -62,6 +64,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
+        new_credentials reserved_names restore_place slack_mistakes warnings
         wrong_date ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
@@ -71,14 +74,16 @@ set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=
 foreach(name three_nodes outbox browser actions places choosers threads files_shown changes missed
         look shell reading accessible team sidebar essentials people markup habits push_browser
         bot_marks instant page_weight plain_pages deleting room_change file_cache long_lists
-        offline one_shell picker person welcome paste media webkit slack_links renumbered)
+        offline one_shell picker person welcome paste media webkit slack_links renumbered
+        open_for_long moved_pages senders meaning)
     livetea_e2e(${name} browser)
 endforeach()
 
 foreach(name uploads old_pages login oidc installed access by_hand guide green accounts alert_storm
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
         second_factor setup slack_api slack_claim slack_ids slack_move smuggling team_api team_switch threads_api upgrade
-        upgrade_team watching year reserve moving provider_decides shared_settings audit bot_failover)
+        upgrade_team watching year reserve moving provider_decides shared_settings audit bot_failover
+        leavers old_sessions upgrade_mentions)
     livetea_e2e(${name} system)
 endforeach()
 
