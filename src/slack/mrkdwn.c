@@ -13,6 +13,7 @@
 enum {
     EMOJI_NAME_MAX = 64, /* bytes */
     COLOUR_CODE_MAX = 64,
+    BROADCAST_MAX = 10,          /* "everyone", and two bytes that show whether the name goes on */
     IN_QUOTE = 2 * SLACK_IN_CODE /* a syntax: after ">>>" */
 };
 
@@ -75,14 +76,14 @@ static void add_unescaped(struct buf *out, struct slice text)
     }
 }
 
-/* "\e[31m" */
-static size_t take_colour_code(const struct scan *scan)
+/* Returns the length of a code such as "\e[31m" at the front, or 0. */
+static size_t colour_code_len(struct slice text)
 {
     size_t len = 2;
-    if (char_at(scan->rest, 1) != '[') return 0;
-    while (len < COLOUR_CODE_MAX && ascii_is_one_of(char_at(scan->rest, len), "0123456789;:?"))
+    if (!slice_starts(text, slice_of("\033["))) return 0;
+    while (len < COLOUR_CODE_MAX && ascii_is_one_of(char_at(text, len), "0123456789;:?"))
         len++;
-    return text_is_alnum(char_at(scan->rest, len)) ? len + 1 : 0;
+    return text_is_alnum(char_at(text, len)) ? len + 1 : 0;
 }
 
 /* "&amp;", or a ">" that may begin a quote. */
@@ -276,23 +277,53 @@ static size_t take_quiet_name(const struct scan *scan)
     return len;
 }
 
+/* Copies the ASCII at the front as a mention will read it: wide letters count as plain ones, and
+ * controls and colour codes are dropped. */
+static struct slice read_plain(char out[BROADCAST_MAX], struct slice text)
+{
+    size_t len = 0;
+    while (text.len > 0 && len < BROADCAST_MAX) {
+        size_t code_len = colour_code_len(text);
+        text = slice_skip(text, code_len);
+        if (code_len > 0) continue;
+        uint32_t point = text_next(&text);
+        if (point >= U'Ａ' && point <= U'ｚ' && text_kind(point) >= TEXT_LETTER)
+            point -= U'Ａ' - 'A';
+        if (point >= 0xa0 || ascii_is_one_of(point, "\t\r\n")) break;
+        if (point >= ' ' && point < 0x7f) out[len++] = (char)point;
+    }
+    return slice_make(out, len);
+}
+
 /* The sign of a bare "@all" in a part that strangers may have written. A joiner after it ends the
  * mention. Code would not: an unclosed "`" before it would turn that inside out. */
 static size_t take_quoted_everybody(const struct scan *scan)
 {
     static const char *const names[] = {"all", "channel", "everyone", "here"};
-    struct slice name = scan->rest;
+    struct slice rest = scan->rest;
+    char plain[BROADCAST_MAX] = "";
     if (!scan->text->is_quoting || text_is_inside_word(slack_text_last(scan->text))) return 0;
-    if (!slice_take(&name, "@") && !slice_take(&name, "＠")) return 0;
+    if (!slice_take(&rest, "@") && !slice_take(&rest, "＠")) return 0;
+    struct slice name = read_plain(plain, rest);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         size_t len = strlen(names[i]);
         if (!ascii_is(slice_first(name, len), names[i])) continue;
         if (ascii_is_one_of(char_at(name, len), "-._")) len++;
-        if (text_is_alnum(char_at(name, len))) break; /* a login, such as "all-stars" */
-        buf_add(scan->text->out, slice_of("@" SLACK_JOINER));
-        return scan->rest.len - name.len;
+        /* A login, such as "all-stars", is plain as it was sent. */
+        if (text_is_alnum(char_at(name, len)) && slice_starts(rest, slice_first(name, len + 1)))
+            break;
+        size_t sign_len = scan->rest.len - rest.len;
+        buf_add(scan->text->out, slice_first(scan->rest, sign_len));
+        buf_add(scan->text->out, slice_of(SLACK_JOINER));
+        return sign_len;
     }
     return 0;
+}
+
+static size_t take_name(const struct scan *scan)
+{
+    size_t len = take_quoted_everybody(scan);
+    return len == 0 && has(scan, SLACK_QUIET) ? take_quiet_name(scan) : len;
 }
 
 /* ---- marks ---- */
@@ -305,6 +336,9 @@ static size_t take_code(const struct scan *scan)
     struct slice after = slice_skip(scan->rest, fence.len);
     const char *end = after.len == 0 ? NULL : memmem(after.at, after.len, fence.at, fence.len);
     size_t len = end == NULL ? 0 : (size_t)(end - after.at);
+    /* Our markup sees no code in "it`s" or "` a `", so a quoted "@all" there must become quiet. */
+    bool is_loose = fence.len == 1 && (char_at(after, 0) == ' ' || char_at(after, len - 1) == ' ');
+    if (scan->text->is_quoting && fence.len < 3 && (is_loose || follows_letter(scan))) len = 0;
     buf_add(scan->text->out, fence);
     if (len == 0 || (fence.len < 3 && slice_find(slice_first(after, len), '\n') < len))
         return fence.len;
@@ -376,7 +410,7 @@ static size_t take_outside_code(const struct scan *scan)
     switch (c) {
     case '`': return take_code(scan);
     case '\xef': /* may begin a wide "@" */
-    case '@': return has(scan, SLACK_QUIET) ? take_quiet_name(scan) : take_quoted_everybody(scan);
+    case '@': return take_name(scan);
     case '#': return take_heading(scan);
     case ':': return char_at(scan->rest, 1) == '/' ? take_address(scan) : take_emoji(scan);
     case '\n':
@@ -393,7 +427,7 @@ static size_t take_outside_code(const struct scan *scan)
 static size_t take(const struct scan *scan)
 {
     switch (scan->rest.at[0]) {
-    case '\033': return take_colour_code(scan);
+    case '\033': return colour_code_len(scan->rest);
     case '<': return take_reference(scan);
     case '&':
     case '>': return take_sign(scan);
