@@ -9,13 +9,14 @@
 #include "config/config.h"
 #include "config/settings.h"
 
-enum { SECTIONS_MAX = 16 };
+enum { SECTIONS_MAX = 16, TAILS_MAX = 64 /* the bits of load.ignored_tails */ };
 
 struct load {
     struct config *config;
     struct buf *errors, *warnings;
     struct slice shared;                 /* the shared settings; at NULL: those in the copy */
     bool is_blamed[CONFIG_SETTINGS_MAX]; /* an error names this setting */
+    bool lacks_secret;                   /* an error says that the secret cannot be read */
     /* while reading the file: */
     bool is_from_setup; /* `livetea setup` has written it, and nobody has edited it */
     int copied_line;    /* setup has marked this line as a copy */

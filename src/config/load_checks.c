@@ -218,6 +218,7 @@ static void check_secret(struct load *load)
     crypto_forget(&secret, sizeof secret);
     bool gets_one = is_lone(config) || config->cluster.join_token[0] != '\0';
     if (rv == 0 || (rv == ERR_NOT_FOUND && gets_one)) return;
+    load->lacks_secret = true;
     buf_printf(load->errors, "[node] secret_file: %s%s\n", errmsg.text,
                rv == ERR_NOT_FOUND
                    ? ". All nodes of a cluster need the same secret: create one with "

@@ -20,7 +20,7 @@
 
 /* Replaces ';' between quotes while inih parses the text. Text files do not contain this byte. */
 enum { HIDDEN_SEMICOLON = '\x01' };
-enum { TAILS_MAX = 64, QUOTED_MAX = 80 }; /* the bits of load.ignored_tails; bytes in a warning */
+enum { QUOTED_MAX = 80 }; /* bytes in a warning */
 
 /* Removes all quotes of a list, since its parts may have their own. No valid part contains one. */
 static void blank_quotes(char *text, size_t len)
@@ -347,7 +347,7 @@ static size_t try_parsing(const struct load *load, uint64_t ignored_tails, unsig
 static void choose_tails(struct load *load)
 {
     unsigned tails;
-    size_t errors = try_parsing(load, 0, &tails);
+    size_t errors = try_parsing(load, load->ignored_tails, &tails);
     for (unsigned i = 0; i < tails && i < TAILS_MAX && errors > 0; i++) {
         uint64_t ignored = load->ignored_tails | UINT64_C(1) << i;
         size_t left = try_parsing(load, ignored, &tails);

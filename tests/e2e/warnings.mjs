@@ -38,6 +38,8 @@ for (const [text, warning, shown = /./] of [
   ['[ui] see: the wiki\n  title = Cake', /'see: the wiki' is ignored/, /Cake/],
   ['[http] threads = as many as cores', /'threads = as many as cores' is ignored/],
   ['[ui] title = Old\ntitle = Cake', /'title = Old' is ignored/, /Cake/],
+  ['[http] trusted_proxies = 10.0.0.1\n[ui] title = Cake', /'trusted_prox.* is ignored/, /Cake/],
+  ['[ui] timezone = local\n[accounts] oidc_client_id = tea', /'timezone.*'oidc_client_id/s],
   ['[ui] [looks]\ntitle = Cake', /'\[looks\]' is ignored/, /Cake/],
   [`[ui] ${long}\ntitle = Cake`, /word \.\.\.' is ignored/, /Cake/],
   ['[backup]\ncommand = touch a ; touch b', /:2: '; touch b' is ignored.*'a; b'/, /touch a(?! ;)/],
@@ -58,6 +60,10 @@ test('clear comments get no warning, and mistakes stay errors', limit, async () 
   assert.doesNotMatch(err, /ignored/);
   assert.match(out, /a; b.*c ; d/s);
   assert.equal((await check('[http] the web server\nthreads = many')).code, 2);
+  assert.equal((await check('[ui] title = Cake\ntimezone = local')).code, 2);
+  fs.writeFileSync(file, `[cluster] peers = a=127.0.0.1:7001\n[node]\nname = a
+data_dir = ${cluster.dir}/new\nsecret_file = ${cluster.dir}/missing\n`);
+  assert.match((await run(['check-config', '-c', file])).err, /need the same secret/);
   const shared = await cluster.cli(['config', 'set', 'push.contact', 'mailto:a@corp.internal']);
   assert.match(shared.err, /public domain name/);
 });
