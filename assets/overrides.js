@@ -57,9 +57,12 @@ function redirectWithoutFragment(live) {
 /** The client would put a parameter into the socket's URL too, which proxies log.
  * @param {Socket} socket @param {() => object} more  further members for each join's payload */
 export function addToJoins(socket, more) {
+  /** @type {(frame: object, channel: unknown) => void} */
   const push = socket.push.bind(socket);
-  socket.push = (/** @type {any} */ frame) => push(frame.event !== "phx_join" ? frame :
-    { ...frame, payload: { ...frame.payload, ...more() } });
+  /** The client needs the channel to rejoin it, and to drop its outdated frames.
+   * @param {any} frame @param {unknown} [channel] */
+  socket.push = (frame, channel) => push(frame.event !== "phx_join" ? frame :
+    { ...frame, payload: { ...frame.payload, ...more() } }, channel);
 }
 
 /** Call this once, before the client connects. @param {LiveSocket} live */

@@ -79,6 +79,16 @@ test('an unanswered patch waits for the next join, and an answered one does not'
   assert.equal(reloads, 1);
 });
 
+test('a join gets its further members, and an outdated one is not sent', () => {
+  const { page, socket, sockets } = load(), sent = [];
+  page.addToJoins(socket, () => ({ resume: 'token' }));
+  socket.connect();
+  socket.channel('say').join().resend(1000);
+  Object.assign(sockets[0], { readyState: 1, send: frame => sent.push(JSON.parse(frame)) });
+  sockets[0].onopen();
+  assert.deepEqual(sent.map(frame => frame.slice(2)), [['say', 'phx_join', { resume: 'token' }]]);
+});
+
 test('a redirect drops the fragment', () => {
   const { page, live } = load();
   page.overrideClients(live);
