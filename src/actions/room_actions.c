@@ -170,6 +170,19 @@ static struct task_step *add_people(struct task *task, enum event_kind kind, str
     return task_add_in(task, kind, room, buf_slice(&body));
 }
 
+/* An administrator also ends the bots' doubt about a public room's name (chat/bot_rooms.h). */
+static void add_members(struct task *task, const struct id_list *people)
+{
+    struct id_list bots = {.count = 0};
+    add_people(task, EVENT_MEMBERS_ADDED, task->room, people);
+    if (!principal_is_admin(&task->actor) || room_is_private(task->room)) return;
+    for (size_t i = 0; i < people->count; i++)
+        if (account_is_bot(accounts_find(task->tables.accounts, &people->ids[i])))
+            (void)id_list_put(&bots, &people->ids[i]);
+    if (bots.count > 0)
+        add_people(task, EVENT_MEMBERS_ADDED, task->room, &bots)->is_by_operator = true;
+}
+
 void plan_default_rooms(struct task *task)
 {
     struct id_list person = {.count = 1, .ids = {task->account}};
@@ -237,7 +250,7 @@ static void plan_create(struct task *task)
     task->room = is_private ? private_key(task, &id) : name;
     task_add_in(task, EVENT_ROOM_CREATED, task->room, slice_of(""));
     if (is_private) task_add_in(task, EVENT_ROOM_RENAMED, task->room, name);
-    if (people.count > 0) add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
+    if (people.count > 0) add_members(task, &people);
 }
 
 static bool check_direct(struct task *task, struct id_list *people)
@@ -332,7 +345,7 @@ static void plan_add_members(struct task *task)
         !check_places(task, &people, &card->id, false))
         return;
     if (people.count > 0)
-        add_people(task, EVENT_MEMBERS_ADDED, task->room, &people);
+        add_members(task, &people);
     else
         task_fail(task, 422, "invalid_people", "members", "Choose somebody to add.");
 }

@@ -73,6 +73,7 @@ struct task_step {
     struct slice room;        /* for a command in a room, whose body is body.text */
     uint64_t about;           /* the message that it names, or 0 */
     struct slice files;       /* a list (chat/files.h) */
+    bool is_by_operator;      /* the operator sends it instead of the actor */
     bool is_optional;         /* the task goes on if the chat rejects it */
     bool may_be_done;         /* the task goes on if another command has done it first */
 };

@@ -37,11 +37,6 @@ struct writer { /* a bot */
     UT_hash_handle hh;
 };
 
-struct admin {
-    struct sender_id id;
-    UT_hash_handle hh;
-};
-
 struct name { /* a room's key, or an alias of a public room */
     struct room *room;
     uint64_t since;
@@ -65,7 +60,6 @@ struct bot_rooms {
     pthread_mutex_t mutex;
     uint64_t number;
     struct writer *bots;
-    struct admin *admins;
     struct name *names;
 };
 
@@ -153,26 +147,6 @@ static bool is_cleared(const struct bond *private, const struct room *room, uint
     return false;
 }
 
-static struct admin *find_admin(const struct bot_rooms *rooms, const struct sender_id *id)
-{
-    struct admin *admin;
-    HASH_FIND(hh, rooms->admins, id, sizeof *id, admin);
-    return admin;
-}
-
-static void set_admin(struct bot_rooms *rooms, struct sender_id id, bool is_admin)
-{
-    struct admin *admin = find_admin(rooms, &id);
-    if (admin == NULL && is_admin) {
-        admin = mem_new(sizeof *admin);
-        admin->id = id;
-        HASH_ADD(hh, rooms->admins, id, sizeof id, admin);
-    } else if (admin != NULL && !is_admin) {
-        HASH_DEL(rooms->admins, admin);
-        mem_free(admin);
-    }
-}
-
 static void drop_room(struct bot_rooms *rooms, struct room *room)
 {
     struct name *name, *next_name;
@@ -195,7 +169,6 @@ static void take_account(struct bot_rooms *rooms, const struct event *event)
 {
     struct account_body body;
     if (!account_body_read(&body, event->kind, event->body)) return;
-    set_admin(rooms, event->account, body.role == ROLE_ADMIN);
     if (body.role != ROLE_BOT || find_bot(rooms, &event->account) != NULL) return;
     struct writer *bot = mem_new(sizeof *bot);
     bot->id = event->account;
@@ -244,14 +217,14 @@ static void clear_name(struct room *room, struct writer *bot)
     }
 }
 
-/* Anybody can create a room and add a bot, so only an administrator's word counts. It covers only
- * the name that they saw: the room's creator may have given it others. */
+/* Only the operator, who has a name in events, clears a name. That covers only the name which the
+ * administrator saw: the room's creator may have given it others. */
 static void take_public_members(const struct bot_rooms *rooms, struct room *room,
                                 const struct event *event)
 {
     struct id_list ids;
     bool clears = event->kind == EVENT_MEMBERS_ADDED && room->current != NULL &&
-                  find_admin(rooms, &event->sender_id) != NULL;
+                  event->sender.len > 0 && !event->is_imported;
     if (!id_list_read(&ids, event->body)) return;
     for (size_t i = 0; i < ids.count; i++) {
         struct writer *bot = find_bot(rooms, &ids.ids[i]);
@@ -288,8 +261,7 @@ static void take_event(struct bot_rooms *rooms, const struct event *event)
     enum event_kind kind = event->kind;
     const struct name *key = find_name(rooms, event->room);
     struct room *room = key == NULL ? NULL : key->room;
-    if (kind == EVENT_ACCOUNT_CREATED || kind == EVENT_ROLE_SET) take_account(rooms, event);
-    if (kind == EVENT_ACCOUNTS_ENABLED) set_admin(rooms, event->account, true); /* the operator */
+    if (kind == EVENT_ACCOUNT_CREATED) take_account(rooms, event);
     if (room == NULL && (kind == EVENT_MESSAGE_SENT || kind == EVENT_ROOM_CREATED))
         room = add_room(rooms, event);
     if (room == NULL) return;
@@ -444,8 +416,6 @@ void bot_rooms_free(struct bot_rooms *rooms)
     struct writer *bot, *next;
     while (rooms->names != NULL)
         drop_room(rooms, rooms->names->room);
-    while (rooms->admins != NULL)
-        set_admin(rooms, rooms->admins->id, false);
     HASH_ITER(hh, rooms->bots, bot, next) {
         HASH_DEL(rooms->bots, bot);
         mem_free(bot);

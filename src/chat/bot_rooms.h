@@ -7,6 +7,7 @@
  * A private room's title is erased when it is replaced, or when the room is deleted. Any name may
  * have been that title, except those that already led the bot elsewhere. All others are in doubt.
  * An administrator clears a public room's current name of that doubt by adding the bot to the room.
+ * The operator repeats that addition, and only its event counts: no earlier release wrote one.
  *
  * The result depends only on what every node's history still has. One thread applies the events,
  * and any thread can ask.

@@ -200,7 +200,9 @@ static void send_next(void *owner)
     }
     if (kind_has(step->kind, KIND_OF_TEAM))
         sender_id_of_api(&submission.command.account, slice_of(OPERATOR_NAME));
-    submit(run->thread, &task->actor, NULL, &submission);
+    struct principal sender = task->actor;
+    if (step->is_by_operator) sender = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    submit(run->thread, &sender, NULL, &submission);
 }
 
 /* ---- passwords and one-time codes ---- */
