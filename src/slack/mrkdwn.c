@@ -140,14 +140,26 @@ static size_t take_emoji(const struct scan *scan)
     return slack_emoji_add(scan->text->out, slice_first(after, len)) ? len + 2 : 0;
 }
 
+static bool follows(const struct scan *scan, const char *word)
+{
+    struct slice before = slice_first(scan->all, scan->all.len - scan->rest.len);
+    return before.len >= strlen(word) &&
+           ascii_is(slice_skip(before, before.len - strlen(word)), word);
+}
+
 /* The rest of an address after its scheme. Nothing in it is a mark or an emoji. */
 static size_t take_address(const struct scan *scan)
 {
     size_t len = 0;
     if (!slice_starts(scan->rest, slice_of("://"))) return 0;
+    /* Other schemes make no link, so a quoted "@all" in them would be a mention. */
+    bool ends_at_sign = scan->text->is_quoting && !follows(scan, "http") && !follows(scan, "https");
     while (len < scan->rest.len && (unsigned char)scan->rest.at[len] > ' ' &&
-           !ascii_is_one_of(scan->rest.at[len], "<>`\""))
+           !ascii_is_one_of(scan->rest.at[len], "<>`\"")) {
+        struct slice rest = slice_skip(scan->rest, len);
+        if (ends_at_sign && (slice_take(&rest, "@") || slice_take(&rest, "＠"))) break;
         len++;
+    }
     if (has(scan, SLACK_ENTITIES))
         add_unescaped(scan->text->out, slice_first(scan->rest, len));
     else

@@ -236,7 +236,7 @@ test('a bare @everyone in an attachment mentions nobody without link_names', lim
     { channel, attachments: [{ text }], ...more });
   for (const text of ['cc @everyone', '@ALL.', '*@channel*', '` @all', '＠all', '@all/x', '@all日本'])
     await send(text, { link_names: 0 });
-  for (const text of ['＠ａｌｌ', '@aｌl', '@all-ｘ', '@áll', '@a\x1b[0mll', '@\x01all',
+  for (const text of ['＠ａｌｌ', '@aｌl', '@all-ｘ', '@áll', '@a\x1b[0mll', '@\x01all', 'ssh://a/@all',
     'it`s down @all, isn`t it', '` @all `', '`a <https://tea.example|b @all>']) await send(text);
   await send('<!channel> loud');
   await send('@everyone loud', { link_names: 1 });
