@@ -103,3 +103,12 @@ test('a future time in the history ends no message and no session', limit, async
   await must(node, 'GET /api/me', other);
   assert.equal(await count(), 2);
 });
+
+test('a disk that takes no new file does not look like a jump', limit, async t => {
+  const { cluster, node } = await startChat(t, 1);
+  await node.stop();
+  fs.mkdirSync(path.join(node.dataDir, 'clock.new'));
+  await restartAt(cluster, 20);
+  await restartAt(cluster, 40);
+  assert.equal((await node.status()).date_jump, null);
+});

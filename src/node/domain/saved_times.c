@@ -1,8 +1,10 @@
 #include "node/domain/saved_times.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "base/log.h"
@@ -22,12 +24,23 @@ int64_t saved_times_open(struct saved_times *times, const struct data_dir *dir)
     return 0;
 }
 
+/* A full disk has no room for a second file. But a `clock` that grows old would look like a jump of
+ * the date. Readers ignore what remains after the first line. */
+static bool overwrite(const struct time_file *file)
+{
+    int fd = file_open_own(file->path, O_WRONLY);
+    if (fd < 0) return false;
+    bool is_written = file_write(fd, slice_from(file->text)) == 0;
+    return close(fd) == 0 && is_written;
+}
+
 static void on_pool(uv_work_t *work)
 {
     struct time_file *file = work->data;
     bool is_saved = file_replace(file->path, slice_from(file->text)) == 0 &&
                     file_sync_directory(file->dir->path, NULL) == 0;
     int error = is_saved ? 0 : errno;
+    if (error != 0 && overwrite(file)) error = 0;
     if (error != 0 && error != file->error)
         log_warn("time not saved", "path=%s reason=\"%s\"", file->path, strerror(error));
     file->error = error;
