@@ -231,9 +231,26 @@ void site_respond_forms(struct request_context *ctx, int status, const char *tit
     respond_page(ctx, status, &frame, NULL);
 }
 
+/* Returns a copy of the overview, without its people, whose nodes have their URLs under
+ * `local_name`: see nodes_of. */
+static struct shared *overview_at(const struct overview *overview, const char *local_name)
+{
+    struct shared *bytes = overview_new(0);
+    struct overview *copy = overview_fill(bytes);
+    char url[URL_MAX + 1];
+    memcpy(copy, overview, offsetof(struct overview, people));
+    copy->people_count = 0;
+    for (size_t i = 0; i < copy->nodes_count; i++) {
+        struct member_status *node = &copy->nodes[i];
+        if (origin_by_local_name(url, node->http, local_name))
+            text_copy(node->http, sizeof node->http, slice_from(url));
+    }
+    return bytes;
+}
+
 /* Responds with 503. A page reloads itself later; a form cannot be sent again like that. */
-static void respond_unavailable(struct request_context *ctx, struct slice path,
-                                struct slice error_message)
+static void respond_unavailable(struct request_context *ctx, const char *local_name,
+                                struct slice path, struct slice error_message)
 {
     struct site *site = ctx->api->site;
     bool is_form = ctx->method == HTTP_METHOD_POST;
@@ -244,14 +261,18 @@ static void respond_unavailable(struct request_context *ctx, struct slice path,
     buf_reset(&site->html);
     context_add_wait(ctx, 0);
     if (!is_form) buf_add(&ctx->headers, slice_of("Refresh: 2\r\n"));
-    pages_unavailable(&site->html, buf_slice(&words), site->thread->overview, path);
+    const struct overview *overview = site->thread->overview;
+    struct shared *local = overview == NULL ? NULL : overview_at(overview, local_name);
+    pages_unavailable(&site->html, buf_slice(&words), local == NULL ? NULL : overview_of(local),
+                      path);
+    shared_unref(local);
     respond_plain(ctx, 503, slice_of("Unavailable"));
 }
 
 void site_respond_behind(struct request_context *ctx, const struct http_request *request)
 {
     respond_unavailable(
-        ctx, request->path,
+        ctx, origin_local_name(request->host), request->path,
         slice_of("This node cannot reach the others, and may not know your session, your link or "
                  "this room yet."));
 }
@@ -277,7 +298,9 @@ bool site_is_closed(struct request_context *ctx, const struct http_request *requ
         buf_add(&error_message, slice_of("This node is not a member of the cluster yet."));
     }
     bool closed = error_message.len > 0;
-    if (closed) respond_unavailable(ctx, request->path, buf_slice(&error_message));
+    if (closed)
+        respond_unavailable(ctx, origin_local_name(request->host), request->path,
+                            buf_slice(&error_message));
     return closed;
 }
 
@@ -398,7 +421,7 @@ static void reject_visit(struct visit *visit)
     LOCAL_BUF(path, HTTP_LINE_MAX);
     buf_add_char(&path, '/');
     text_escape_url(&path, route_room(&visit->address));
-    respond_unavailable(visit->ctx, buf_slice(&path),
+    respond_unavailable(visit->ctx, visit->local_name, buf_slice(&path),
                         slice_of("This room cannot be loaded at the moment."));
     finish_visit(visit);
 }
@@ -622,7 +645,8 @@ void handle_page(struct request_context *ctx, const struct http_request *request
         return;
     }
     if (site->thread->is_draining) {
-        respond_unavailable(ctx, request->path, slice_of("This node is stopping."));
+        respond_unavailable(ctx, origin_local_name(request->host), request->path,
+                            slice_of("This node is stopping."));
         return;
     }
     if (site_is_closed(ctx, request)) return;
