@@ -180,7 +180,8 @@ static void show(struct form_page *page)
     if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
     if (!view.has_password && account->role == ROLE_ADMIN &&
         accounts_operator(page->ctx->accounts)->rule == RULE_PROVIDER)
-        view.token_note = " After each sign-in, it works for 7 days and administers for 1.";
+        view.token_note = " It works for 7 days after each time you sign in, but has an "
+                          "administrator's rights only on the first day.";
     fill_sessions(page, &view, account);
     fill_status(page, &view, account);
     fill_picture(page, &view, account);
