@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { Browser } from '../lib/browser.mjs';
 import { program, top } from '../lib/cluster.mjs';
 import { demoEnv } from '../lib/demo.mjs';
+import { request } from '../lib/http.mjs';
 import { linesOf } from '../lib/senders.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -97,4 +98,11 @@ test('two people in one browser stay themselves across failovers and reloads', l
   await namesItsNode(await tabs[0].open(clusterPage), '3 of 3');
   await tabs[0].context.close();
   await type(down);
+});
+
+test('a node that starts while another is dead accepts the pages of that one', limit, async () => {
+  for (const step of ['up', 'kill 1', 'kill 2', 'start 2']) await type(`scripts/demo ${step}`);
+  const { headers } = await request(`http://127.0.0.1:${env.DEMO_HTTP_BASE + 2}/readyz`,
+    { headers: { origin: `http://localhost:${env.DEMO_HTTP_BASE + 1}` } });
+  assert.equal(headers['access-control-allow-origin'], '*');
 });
