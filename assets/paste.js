@@ -10,10 +10,16 @@ export class Paste {
   constructor(tell) {
     /** @type {Promise<void> | null} a conversion is under way, for which sending must wait */
     this.pending = null;
+    // Ctrl+Shift+V pastes plain text, but in a textarea Firefox still offers the HTML.
+    let isPlain = false;
+    addEventListener("keydown", event => {
+      isPlain = event.shiftKey && (event.ctrlKey || event.metaKey);
+    });
+    addEventListener("keyup", () => { isPlain = false; });
     addEventListener("paste", event => {
       const { target: area, clipboardData: data } = event;
       if (event.defaultPrevented || !data || !(area instanceof HTMLTextAreaElement)) return;
-      const html = data.getData("text/html"), plain = data.getData("text/plain");
+      const html = isPlain ? "" : data.getData("text/html"), plain = data.getData("text/plain");
       const selected = area.value.slice(area.selectionStart, area.selectionEnd);
       const mayChange = html || plain.includes("\t") || (selected && /^\s*\w+:\S/.test(plain));
       if (!area.matches(".composer *, .sr") || !plain || !mayChange) return;

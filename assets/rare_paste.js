@@ -453,7 +453,10 @@ function convert(pasted, line) {
   const link = marks.some(([key]) => key === "href") && labelled(pasted, line);
   if (link) return link;
   if (html.length > HTML_MAX) throw new RangeError("too long");
-  return ((html ? fromHtml(html, marks) : undefined) ?? fromTabs(plain)) || undefined;
+  const text = (html ? fromHtml(html, marks) : undefined) ?? fromTabs(plain);
+  // Sites show a link for sharing as code, but as code nobody could click it.
+  if (!text || /^`+\s*https?:\/\/[^\s`]+\s*`+$/.test(text)) return undefined;
+  return text;
 }
 
 /** Replaces the plain text that the browser has pasted. Throws if that is not possible.

@@ -110,6 +110,17 @@ group('pasting', () => {
     assert.equal(await tab.text, 'plain');
   });
 
+  test('a URL that a site shows as code stays a link', limit, async () => {
+    const tab = await visit(`/${room}`);
+    for (const tag of ['code', 'pre']) {
+      const url = `https://tea.example/${tag}`;
+      await tab.box.focus();
+      await paste(tab, url, `<${tag}>${url}</${tag}>`);
+      await tab.page.keyboard.press('Enter');
+      await becomes(async () => (await stored()).at(-1)?.text, url);
+    }
+  });
+
   test('Enter waits for the first conversion, and the link shows its host', limit, async () => {
     const tab = await visit(`/${room}`);
     let deliver;
