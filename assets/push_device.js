@@ -11,15 +11,6 @@ export class PushDevice {
   static RECORD = "livetea-push"; // without the prefix of the keys that signing out deletes
   static isPossible = "serviceWorker" in navigator && "PushManager" in window && "Notification" in window;
 
-  /** Resolves to the response, or rejects with a sentence and the status as its cause.
-   * @param {string} method @param {object} [body] */
-  static async ask(method, body, path = "") {
-    const answer = await fetch(`/api/me/push${path}`, { method, headers: { "content-type": "application/json" }, body: JSON.stringify(body) }).catch(() => null);
-    const value = await answer?.json().catch(() => null);
-    if (!answer?.ok || !value) throw new Error(value?.message ?? "The server did not respond. Try again.", { cause: answer?.status });
-    return value;
-  }
-
   /** @param {Store} store @param {string} person
    * @param {() => Promise<typeof import("./rare_subscribe.js")>} load */
   constructor(store, person, load) {

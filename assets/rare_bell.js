@@ -1,5 +1,6 @@
 // This device's part of the bell's menu. setup_push.js calls it when the menu opens.
 import { PushDevice } from "./push_device.js";
+import { requestPush } from "./push_request.js";
 
 /** Says in the bell's menu what this device gets.
  * @param {{device: PushDevice, mayNotify: boolean, showBell: () => void}} world
@@ -19,7 +20,7 @@ export async function showDevice(world, problem) {
     .then(() => showDevice(world), error => showDevice(world, error.message));
   // Without pushes, the permission still allows the page's own notifications.
   const isOffered = !isOn && permission !== "denied" && ((mayNotify && !hasNotices) ||
-    (PushDevice.isPossible && (await PushDevice.ask("GET").catch(() => null))?.enabled !== false));
+    (PushDevice.isPossible && (await requestPush("GET").catch(() => null))?.enabled !== false));
   if (!isOffered && button === document.activeElement) place?.querySelector("a")?.focus();
   button.hidden = !isOffered;
 }

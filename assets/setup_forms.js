@@ -1,12 +1,14 @@
 // Catches the forms that a page which has moved would send to the node that it has left.
-// rare_forms.js sends them. The settings have a bundle of their own, which offers its forms and
-// pictures in events.
+// rare_forms.js sends them. The settings have a bundle of their own, which offers its forms,
+// pictures and requests about pushes in events.
 import { live, say } from "./app.js";
 import { revealOrigin } from "./carry.js";
 import { pageAt } from "./connection.js";
 import { rare } from "./rare.js";
 import { isHomeReady, leaveFor, load } from "./setup_links.js";
 import { resume } from "./setup_session.js";
+
+const PUSH_MS = 60_000; // a test waits for the push service
 
 const hasMoved = () => pageAt() !== location.origin && live.isConnected();
 const world = { say, pageAt, isHomeReady, leaveFor, load };
@@ -40,4 +42,11 @@ addEventListener("livetea:picture", event => {
   const { detail } = /** @type {CustomEvent} */ (event);
   if (!hasMoved() || resume.isOldNode) return;
   detail.token = rare("forms").then(({ upload }) => upload(world, detail.body));
+});
+addEventListener("livetea:push", event => {
+  const { detail } = /** @type {CustomEvent} */ (event), { request, fields } = detail;
+  if (hasMoved()) detail.reply = new Promise(resolve => {
+    say.push("push", { request, fields }, PUSH_MS)
+      .receive("ok", resolve).receive("error", resolve).receive("timeout", resolve);
+  });
 });

@@ -1,7 +1,6 @@
 // Web Push on chat pages: the subscription, the offer, this device's part of the bell, the tab's
 // icon, and clicks on notifications (sw.js).
 import { device, hooks, live, person, say, store } from "./app.js";
-import { PushDevice } from "./push_device.js";
 import { rare } from "./rare.js";
 import { isLive, reading } from "./setup_reading.js";
 import { notices } from "./setup_shell.js";
@@ -34,7 +33,8 @@ function showOffer() {
   rare("offer").then((/** @type {typeof import("./rare_offer.js")} */ offer) => offer.show({
     isWanted: () => isOffering,
     hasNotices: notices.isPossible,
-    hasPushes: async () => (await PushDevice.ask("GET").catch(() => null))?.enabled,
+    hasPushes: () => fetch("/api/me/push").then(answer => answer.json())
+      .then(state => state.enabled, () => false),
     turnOn: () => device.turnOn(),
     end: () => {
       store.setItem(`${person} offered`, "yes");

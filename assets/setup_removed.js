@@ -1,7 +1,9 @@
 // Makes the browser forget the messages that were removed.
 import { hooks, outbox, say } from "./app.js";
+import { pageAt } from "./connection.js";
 import { Lines } from "./lines.js";
 import { actions, box, boxes } from "./setup_messages.js";
+import { resume } from "./setup_session.js";
 import { notices } from "./setup_shell.js";
 
 /** Deletes all that this browser has of a removed message. @param {number} number */
@@ -17,13 +19,23 @@ function forget(number) {
 // page requests each message whose text it holds: after connecting, and then at this interval.
 const RECHECK_MS = 60_000;
 
+/** A page that has moved reaches its node only over the socket.
+ * @param {string} room @param {number} number @returns {Promise<{removed?: boolean} | null>} */
+function request(room, number) {
+  if (pageAt() !== location.origin && !resume.isOldNode) return new Promise(resolve => {
+    say.push("source", { room, number }).receive("ok", resolve).receive("timeout", resolve);
+  });
+  return fetch(`/api/rooms${room}/messages/${number}`)
+    .then(answer => answer.json()).catch(() => null);
+}
+
 async function forgetRemoved() {
   const held = new Map([...notices.shown].map(([number, { room }]) => [number, room]));
   for (const { room, about } of box.abouts) if (about.number) held.set(about.number, room);
   for (const { kind, about, room } of outbox.messages) if (about && kind === "message_edited") held.set(about, room);
   for (const [number, room] of held) {
     if (!outbox.ask) return;
-    const message = await fetch(`/api/rooms${room}/messages/${number}`).then(answer => answer.json()).catch(() => null);
+    const message = await request(room, number);
     if (message?.removed) forget(number);
   }
 }

@@ -2,6 +2,7 @@
 // text of each state.
 import { install } from "./installed.js";
 import { PushDevice } from "./push_device.js";
+import { requestPush } from "./push_request.js";
 import { subscribe } from "./rare_subscribe.js";
 import { Store } from "./store.js";
 
@@ -90,7 +91,7 @@ if (place && said && toggle && test) {
   toggle.onclick = () => work(async () => {
     if (stateOf() === "on") {
       await device.turnOff();
-      await PushDevice.ask("DELETE").catch(() => {}); // else the push service tells the server
+      await requestPush("DELETE").catch(() => {}); // else the push service tells the server
       return "";
     }
     await device.turnOn();
@@ -98,7 +99,7 @@ if (place && said && toggle && test) {
   });
 
   test.onclick = () => work(async () => {
-    await PushDevice.ask("POST", {}, "/test").catch(async error => {
+    await requestPush("POST", {}, "/test").catch(async error => {
       if ([409, 410].includes(error.cause)) await device.turnOff();
       throw error;
     });

@@ -54,6 +54,7 @@ struct deed { /* what a live page asks for; all is copied */
     struct slice room;           /* its key, or empty */
     struct slice target;         /* for action->target, such as "@kari @ola"; or empty */
     const struct params *params; /* the fields, or NULL */
+    uint64_t session;            /* its number, for an action about the session; else 0 */
 };
 
 struct task_tables { /* valid during `plan` and its callbacks */

@@ -125,6 +125,8 @@ struct page_host {
     struct slice (*room_at)(void *owner, size_t place);
     /* Have the room's readers been sent all of its events that the host knows? May be NULL. */
     bool (*is_sent)(void *owner, struct slice room);
+    /* Appends the JSON members that describe the session's push subscription. May be NULL. */
+    void (*add_device)(void *owner, const struct session *session, struct buf *out);
 
     /* ---- presence ---- */
     void (*typing)(void *owner, struct live *live);

@@ -65,6 +65,39 @@ static void answer_text(struct live_event *event, const char *name, struct slice
     live_answer(event, buf_slice(&response));
 }
 
+/* ---- the push subscription of a page that has moved, and so cannot reach /api/me/push ---- */
+
+static const struct {
+    const char *request; /* the method, and the rest of the path */
+    const struct action *action;
+} push_requests[] = {
+    {"POST", &action_prepare_push},
+    {"PUT", &action_subscribe},
+    {"DELETE", &action_unsubscribe},
+    {"POST/test", &action_test_push},
+};
+
+static bool is_about_push(const struct action *action)
+{
+    for (size_t i = 0; i < sizeof push_requests / sizeof *push_requests; i++)
+        if (action == push_requests[i].action) return true;
+    return false;
+}
+
+static void answer_push(struct live_event *event, const struct outcome *outcome)
+{
+    const struct page_host *host = page_host(event->channel->host);
+    LOCAL_BUF(response, RESPONSE_MAX);
+    buf_add_char(&response, '{');
+    json_add_u64(&response, "status", outcome->status == 0 ? 200 : (uint64_t)outcome->status);
+    if (outcome->status != 0)
+        json_add_text(&response, "message", slice_from(outcome->message.text));
+    else if (host->add_device != NULL)
+        host->add_device(host->owner, event->channel->session, &response);
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
+}
+
 /* ---- results ---- */
 
 static bool is_about_files(int kind, const struct page_info *info)
@@ -79,6 +112,8 @@ static void handle_info(struct live_event *event, int kind, const struct page_in
     const struct outcome *outcome = info->outcome;
     if (kind == PAGE_STORED) {
         result_answer_quotes(event, info->numbers);
+    } else if (kind == PAGE_DONE && is_about_push(info->action)) {
+        answer_push(event, outcome);
     } else if (kind == PAGE_TICKET ? outcome->status == 503 : outcome_may_pass(outcome)) {
         /* Not a ticket's 429: it lasts for hours, so the user must hear of it. */
         bool is_too_fast = outcome->rejection == CHAT_TOO_FAST;
@@ -224,6 +259,25 @@ static void on_form(struct live_event *event)
     page_act(event, &deed);
 }
 
+/* {"request":"PUT","fields":{"endpoint":"https://..."}}
+ * A provisional socket is ignored, because its subscription would outlast the page's token. */
+static void on_push(struct live_event *event)
+{
+    if (user_of(event->channel) == NULL || page_socket_of(event->channel)->is_provisional) return;
+    LOCAL_PARAMS(params);
+    struct slice request = json_text(event->payload, "request");
+    struct deed deed = {
+        .room = slice_of(""), .params = &params, .session = event->channel->session->number};
+    if (deed.session == 0) return;
+    params_read_json(&params, json_get(event->payload, "fields"));
+    for (size_t i = 0; i < sizeof push_requests / sizeof *push_requests; i++)
+        if (slice_is(request, push_requests[i].request)) deed.action = push_requests[i].action;
+    if (slice_is(request, "GET"))
+        answer_push(event, &(struct outcome){.status = 0});
+    else if (deed.action != NULL && may_wait(event))
+        page_act(event, &deed);
+}
+
 /* {"numbers":[48214]} */
 static void on_quotes(struct live_event *event)
 {
@@ -289,10 +343,13 @@ static bool find_message(const struct live_event *event, struct message *message
 static void on_source(struct live_event *event)
 {
     struct message message;
-    struct changes changes;
-    if (!find_message(event, &message, &changes)) return;
-    answer_text(event, "text", changes_text(&changes, &message.event), NULL);
-    message_drop(&message);
+    struct changes changes = {.is_removed = false};
+    if (find_message(event, &message, &changes)) {
+        answer_text(event, "text", changes_text(&changes, &message.event), NULL);
+        message_drop(&message);
+    } else if (changes.is_removed) {
+        live_answer(event, slice_of("{\"removed\":true}"));
+    }
 }
 
 static void on_reactors(struct live_event *event)
@@ -385,6 +442,7 @@ static const struct page_event events[] = {
     {"upload", .handle = on_upload, .even_if_too_fast = true},
     {"direct", .handle = on_direct},
     {"form", .handle = on_form, .even_if_too_fast = true},
+    {"push", .handle = on_push},
     {"resume_token", .handle = on_resume_token, .even_if_too_fast = true},
     {"file_token", .handle = on_file_token, .even_if_too_fast = true},
     {"source", .handle = on_source},

@@ -6,12 +6,13 @@ import { Browser } from '../lib/browser.mjs';
 import { BrowserLink } from '../lib/browser_link.mjs';
 import { Cluster, freePorts } from '../lib/cluster.mjs';
 import { NodeClock } from '../lib/node_clock.mjs';
+import { PushService, pushArgs } from '../lib/push_service.mjs';
 import { addPerson, enable, Guest, must, password, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000), skip: NodeClock.skip };
 const clock = new NodeClock();
-let cluster, browser, home, near, far, deadPort, kari;
+let cluster, browser, home, near, far, deadPort, kari, service;
 
 /* Browsers reach only these nodes from now on. */
 function reach(...nodes) {
@@ -25,6 +26,18 @@ function reach(...nodes) {
 function shortenMinutes() {
   const { setInterval } = window;
   window.setInterval = (act, ms) => setInterval(act, ms === 60_000 ? 300 : ms);
+}
+
+/* Runs in a page, whose browser then allows notifications and subscribes at the stand-in. */
+function allowPushes() {
+  Object.defineProperty(Notification, 'permission', { value: 'granted' });
+  Notification.requestPermission = async () => 'granted';
+  PushManager.prototype.getSubscription = async () => null;
+  PushManager.prototype.subscribe = async ({ applicationServerKey }) => {
+    const { endpoint, ...keys } = await window.subscribe(applicationServerKey);
+    return { endpoint, toJSON: () => ({ keys }) };
+  };
+  dispatchEvent(new Event('focus'));
 }
 
 async function visit(path) {
@@ -77,7 +90,9 @@ async function openOffline({ page }) {
 describe('a page that has moved', () => {
   before(async () => {
     [deadPort] = await freePorts(1);
-    cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'], env: clock.env });
+    service = await PushService.start();
+    const options = ['--chat-rate', '0', ...pushArgs(service)];
+    cluster = await Cluster.prepare({ nodes: 3, options, env: clock.env });
     [home, near, far] = cluster.nodes;
     for (const node of cluster.nodes) {
       node.link = await BrowserLink.open(node, node === far ? 'far.localhost' : 'tea.localhost');
@@ -95,7 +110,7 @@ describe('a page that has moved', () => {
     for (const tab of browser.tabs) await tab.context.close();
     reach(home, near, far);
   });
-  after(() => Promise.all([browser?.stop(), cluster?.down()]));
+  after(() => Promise.all([browser?.stop(), cluster?.down(), service?.stop()]));
 
   test("posts a room's plain form at its new node, and brings its draft", limit, async () => {
     const tab = await visit('/lobby');
@@ -136,6 +151,38 @@ describe('a page that has moved', () => {
     await tab.page.press('#name', 'Enter');
     await isSaved(tab);
     assert.match(await me(), /Kari Moe/);
+  });
+
+  test('turns pushes on, tests them and turns them off at another host', limit, async () => {
+    const tab = await move(await visit('/-/settings'), far), { page } = tab;
+    let device;
+    await page.exposeFunction('subscribe', key => (device = service.subscribe(key)).subscription);
+    await page.evaluate(allowPushes);
+    await press(tab, 'Turn on for this device');
+    await press(tab, 'Send a test');
+    await page.getByText('has accepted the test').waitFor();
+    assert.equal((await device.next()).payload.notification.title, 'Test notification');
+    device.answer(403);
+    await press(tab, 'Send a test');
+    await page.getByText('The test was not sent').waitFor();
+    await press(tab, 'Turn off on this device');
+    await page.getByText('This device is not notified').waitFor();
+    assert.match((await (await twinOf(tab)).open('/api/me/push')).html, /"subscription":0/);
+  });
+
+  test('forgets a quoted message that was removed on its way', limit, async () => {
+    const { number } = await must(home, 'POST /api/rooms/lobby/messages', kari, { text: 'oolong' });
+    const tab = await visit('/lobby'), { page } = tab;
+    await page.locator(`#m-${number}`).hover();
+    await page.locator('.actions').getByRole('button', { name: 'More actions' }).click();
+    await page.getByRole('menuitem', { name: 'Quote' }).click();
+    await page.locator('#answering', { hasText: 'oolong' }).waitFor();
+    reach();
+    await page.locator('.lost').waitFor();
+    await must(far, `DELETE /api/rooms/lobby/messages/${number}`, kari);
+    await move(tab, far);
+    await page.getByText('That message was removed.').waitFor();
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /oolong/);
   });
 
   test('renames a room at another host, or says why not', limit, async () => {

@@ -85,6 +85,8 @@ describe('the tokens of a page', () => {
       const saved = await join(page), own = await join(page, { cookie: page.cookie });
       assert.ok(!await resumeToken(saved));
       assert.deepEqual(await saved.say('form', { fields: { do: 'rename', name: 'X' } }), {});
+      assert.deepEqual(await saved.say('push', { request: 'PUT' }), {});
+      assert.equal((await own.say('push', { request: 'PUT' })).status, 409); // pushes are off
       const file = `GET /api/rooms/lobby/files/1/0?token=${(await saved.say('file_token')).token}`;
       assert.equal((await ask(node, file)).status, 404);
       clock.pass(3);

@@ -1,12 +1,20 @@
 #include "node/worker/page_requests.h"
 
+#include "actions/actions.h"
 #include "base/mem.h"
+#include "node/worker/devices.h"
 #include "node/worker/history.h"
 #include "node/worker/rooms.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
 #include "node/worker/upload_rules.h"
 #include "store/find.h"
+
+static bool is_there(void *owner)
+{
+    const struct live_wait *wait = owner;
+    return wait->list != NULL;
+}
 
 /* ---- acting ---- */
 
@@ -27,10 +35,23 @@ static void host_submit(void *thread, struct live_wait *wait, const struct comma
                                 .owner = wait});
 }
 
+static void on_tested(void *wait, const struct round_trip *trip)
+{
+    struct outcome outcome = devices_test_outcome(trip);
+    live_resume(wait, PAGE_DONE,
+                &(struct page_info){.outcome = &outcome, .action = &action_test_push});
+}
+
 static void on_done(const struct task *task)
 {
-    struct page_info info = {.outcome = &task->outcome, .action = task->action, .room = task->room};
-    live_resume(task->owner, PAGE_DONE, &info);
+    struct live_wait *wait = task->owner;
+    struct outcome outcome = task->outcome;
+    if (task->action == &action_test_push && outcome.status == 0 && is_there(wait)) {
+        outcome = devices_test(page_host(wait->channel->host)->owner, task, on_tested, wait);
+        if (outcome.status == 0) return;
+    }
+    struct page_info info = {.outcome = &outcome, .action = task->action, .room = task->room};
+    live_resume(wait, PAGE_DONE, &info);
 }
 
 static void host_act(void *thread, struct live_wait *wait, const struct deed *deed)
@@ -54,12 +75,6 @@ static void host_ticket(void *thread, struct live_wait *wait, struct slice name,
 }
 
 /* ---- reading ---- */
-
-static bool is_there(void *owner)
-{
-    const struct live_wait *wait = owner;
-    return wait->list != NULL;
-}
 
 static void on_read(void *wait, const struct history_result *result)
 {
@@ -160,6 +175,11 @@ static bool host_is_sent(void *owner, struct slice room)
     return rooms_is_sent(thread->rooms, room);
 }
 
+static void host_add_device(void *thread, const struct session *session, struct buf *out)
+{
+    devices_add_state(out, thread, &session->principal.id, session->number);
+}
+
 void page_requests_offer(struct page_host *host)
 {
     host->submit = host_submit;
@@ -173,4 +193,5 @@ void page_requests_offer(struct page_host *host)
     host->number = host_number;
     host->room_at = host_room_at;
     host->is_sent = host_is_sent;
+    host->add_device = host_add_device;
 }

@@ -390,6 +390,7 @@ void tasks_run(struct web_thread *thread, const struct principal *principal,
     struct task *task = task_new(principal);
     const struct action *action = task->action = deed->action;
     task->owner = owner;
+    task->session = deed->session;
     task->room = arena_keep(&task->texts, deed->room);
     for (const struct field *field = action->fields; field != NULL && field->name != NULL; field++)
         if (deed->params != NULL && params_has(deed->params, field->name))

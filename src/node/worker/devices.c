@@ -1,0 +1,61 @@
+#include "node/worker/devices.h"
+
+#include "base/json.h"
+#include "push/crypto.h"
+
+/* NULL if the credential has ended, or is a token for scripts. */
+static const struct credential *find_session(const struct web_thread *thread,
+                                             const struct sender_id *id, uint64_t number)
+{
+    const struct account *account = accounts_find(thread->accounts, id);
+    const struct credential *found = account == NULL ? NULL : account_credential(account, number);
+    return found != NULL && found->kind == CREDENTIAL_SESSION ? found : NULL;
+}
+
+void devices_add_state(struct buf *out, const struct web_thread *thread,
+                       const struct sender_id *account, uint64_t number)
+{
+    const struct credential *session = find_session(thread, account, number);
+    const uint8_t *key = accounts_push_key(thread->accounts);
+    uint8_t public[PUSH_PUBLIC_SIZE];
+    json_add_bool(out, "enabled", config_has_push(thread->config));
+    if (key != NULL && push_key_public(public, key)) {
+        buf_add(out, slice_of(",\"key\":\""));
+        crypto_add_base64url(out, public, sizeof public);
+        buf_add_char(out, '"');
+    } else {
+        json_add_null(out, "key");
+    }
+    json_add_u64(out, "session", session == NULL ? 0 : session->number);
+    json_add_u64(out, "subscription", session == NULL ? 0 : session->subscription);
+}
+
+struct outcome devices_test(struct web_thread *thread, const struct task *task, round_trip_fn done,
+                            void *owner)
+{
+    const struct credential *session = find_session(thread, &task->account, task->session);
+    if (session == NULL) return outcome_failed(409, "not_subscribed", "Your session has ended.");
+    struct push_device device = {task->account, session->number, session->subscription};
+    struct outcome too_fast = outcome_rejected(CHAT_TOO_FAST);
+    too_fast.wait_ms = web_thread_rate_test(thread, &task->account);
+    if (too_fast.wait_ms > 0) return too_fast;
+    web_thread_push_test(thread, &device, done, owner);
+    return (struct outcome){.status = 0};
+}
+
+struct outcome devices_test_outcome(const struct round_trip *trip)
+{
+    const struct push_test_msg *test = (const struct push_test_msg *)trip;
+    switch (test->result) {
+    case PUSH_SENT: break;
+    case PUSH_GONE:
+        return outcome_failed(410, "subscription_gone",
+                              "Your browser's push service has forgotten this device. Turn on "
+                              "notifications again.");
+    case PUSH_FAILED:
+        return outcome_failed(424, "push_failed", "The test was not sent: %s.", test->problem.text);
+    case PUSH_DROPPED:
+        return outcome_failed(503, "busy", "The test was not sent. Try again in a moment.");
+    }
+    return (struct outcome){.status = 0};
+}
