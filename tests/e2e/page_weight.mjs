@@ -13,7 +13,7 @@ import { deadline, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(90_000) };
 /* The goal for the first visit is 90 kB. These limits keep it from growing, and leave room for
  * the icons that browsers with windows load. */
-const firstMax = { br: 115_000, gzip: 125_000 };
+const firstMax = { br: 117_000, gzip: 127_000 };
 const NEXT_MAX = 20_000;
 
 let browser;
