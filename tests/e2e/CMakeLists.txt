@@ -64,7 +64,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         first_start gap history housekeeping http join_token limits members moderation old_copy
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
-        new_credentials reserved_names restore_place slack_mistakes warnings
+        new_credentials reserved_names restore_place slack_mistakes unavailable warnings
         wrong_date ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
