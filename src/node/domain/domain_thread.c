@@ -1036,11 +1036,13 @@ int domain_thread_run(struct domain_thread *domain, const struct other_threads *
     domain->files = others->files;
     domain->push = others->push;
     domain->webhooks = others->webhooks;
+    /* A starting node replays its log, which may already cause a report that saves the times. */
+    int64_t backup_at_ms = saved_times_open(&domain->times, domain->dir);
     int rv = start_node(domain, errmsg);
     if (rv != 0) return rv;
     tell_store_use(domain, false);
     node_set_files(domain->node, &(struct files_status){.lacks_from = 1});
-    node_note_backup(domain->node, saved_times_open(&domain->times, domain->dir));
+    node_note_backup(domain->node, backup_at_ms);
     tell_markers(domain);
     follow_store(domain);
     return loop_start(&domain->thread, &domain->loop, LOOP_NORMAL, "domain", errmsg);
