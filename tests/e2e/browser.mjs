@@ -235,6 +235,9 @@ describe('a room', () => {
       const root = document.querySelector('#lt');
       const token = root.dataset.phxSession;
       root.dataset.phxSession = token.slice(0, 20) + (token[20] === 'A' ? 'B' : 'A') + token.slice(21);
+      // The resume token would stand in for that one.
+      const { send } = WebSocket.prototype;
+      WebSocket.prototype.send = function (text) { send.call(this, text.replace('"resume":"', '$&A')); };
     });
     await a.cut();
     await until('the page was loaded anew', () => a.loads === loads + 1);

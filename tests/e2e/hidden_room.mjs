@@ -186,7 +186,7 @@ async function walkRoutes(who, methods) {
 
 /* Joins a page, which may fail, and the topic "say". */
 async function join({ page }, where) {
-  const view = new View(page, await Socket.open(node.url, { csrf: page.csrf }));
+  const view = new View(page, await Socket.open(node.url, { csrf: page.csrf, headers: { cookie: page.cookie } }));
   view.reply = await view.join({ url: node.url + where });
   view.socket.sayRef = '1';
   await view.socket.ask('1', '1', 'say', 'phx_join', { session: page.session });
