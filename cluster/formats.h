@@ -31,12 +31,7 @@
 #include "cluster/members/change.h"
 #include "cluster/members/peer_progress.h"
 
-enum {
-    FORMAT_BOTS = 2,        /* the first format with tokens for bots */
-    FORMAT_SALTED = 2,      /* the first format in which events have a salt */
-    FORMAT_ACCOUNTS = 3,    /* the first format with accounts, and with cursors in the log */
-    FORMAT_SWITCH_SIZE = 24 /* must be a multiple of 8 */
-};
+enum { FORMAT_SWITCH_SIZE = 24 }; /* must be a multiple of 8 */
 
 void format_switch_encode(char out[FORMAT_SWITCH_SIZE], uint32_t format);
 /* Returns false if the entry is not a switch, or is damaged. */

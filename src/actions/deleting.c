@@ -100,7 +100,7 @@ static void plan_retention(struct task *task, enum event_kind kind)
 {
     struct slice keep = task_field(task, "keep");
     if (!plan_count(task, kind)) return;
-    if (deletion_check_body(kind, keep) != CHAT_ACCEPTED) {
+    if (chat_check_body(kind, keep, 0, 0) != CHAT_ACCEPTED) {
         task_reject(task, CHAT_RETENTION_INVALID);
         return;
     }

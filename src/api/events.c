@@ -101,18 +101,18 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
 {
     struct history *history = owner;
     const struct api_query *query = &history->query;
-    bool is_wanted = (query->kinds >> event->kind & 1) != 0;
+    bool is_wanted = query->kinds[event->kind];
     const struct request_context *ctx = history->ctx;
     /* With accounts, only the operator gets the history as it is stored, which an import needs. */
     bool is_export =
         !accounts_enabled(ctx->accounts) ||
-        (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && query->kinds == ALL_KINDS);
+        (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && api_query_has_all_kinds(query));
     (void)bytes;
     if (!is_export && !is_published_kind(event->kind)) return true;
     struct event shown = *event;
     if (ctx->route == ROUTE_MY_EVENTS) is_wanted = is_wanted && concerns_bot(ctx, event);
     if (ctx->route == ROUTE_MY_EVENTS && event->kind == EVENT_MESSAGE_EDITED &&
-        (query->kinds >> EVENT_MESSAGE_SENT & 1) != 0 && is_first_mention(history, &shown))
+        query->kinds[EVENT_MESSAGE_SENT] && is_first_mention(history, &shown))
         is_wanted = true;
     if (query->room_len > 0 && !slice_equal(event->room, slice_make(query->room, query->room_len)))
         is_wanted = false;

@@ -25,17 +25,17 @@ const struct field api_events_fields[] = {
     {0},
 };
 
-static_assert(EVENT_KINDS < 64, "each kind has a bit");
-
 /* "all", or types with commas between them. */
-static bool parse_kinds(struct slice text, uint64_t *kinds)
+static bool parse_kinds(struct slice text, struct api_query *query)
 {
     enum event_kind kind;
-    *kinds = slice_is(text, "all") ? ALL_KINDS : 0;
-    if (*kinds != 0) return true;
+    bool is_all = slice_is(text, "all");
+    for (kind = 0; kind < EVENT_KINDS; kind++)
+        query->kinds[kind] = is_all;
+    if (is_all) return true;
     do {
         if (!event_find_kind(slice_cut(&text, ','), &kind)) return false;
-        *kinds |= UINT64_C(1) << kind;
+        query->kinds[kind] = true;
     } while (text.len > 0);
     return true;
 }
@@ -59,11 +59,11 @@ const char *api_query_take(struct api_query *query, const struct params *params,
                                 .thread = params_number(params, "thread", 0),
                                 .is_pinned = params_flag(params, "pinned"),
                                 .limit = (uint32_t)params_number(params, "limit", limit),
-                                .kinds = 1u << EVENT_MESSAGE_SENT};
+                                .kinds[EVENT_MESSAGE_SENT] = true};
     if (query->has_after && !query->is_from_now &&
         !slice_to_u64(params_get(params, "after"), &query->after))
         return "The parameter \"after\" must be a number, or now.";
-    if (params_has(params, "kinds") && !parse_kinds(params_get(params, "kinds"), &query->kinds))
+    if (params_has(params, "kinds") && !parse_kinds(params_get(params, "kinds"), query))
         return "The parameter \"kinds\" must be all, or types with commas between.";
     if (params_has(params, "room") && !parse_room(params_get(params, "room"), query))
         return "The parameter \"room\" must be the name of a room.";

@@ -5,6 +5,7 @@
 #pragma once
 #include "api/context.h"
 #include "base/fields.h"
+#include "chat/kinds.h"
 
 struct api_query {  /* of a GET under /api */
     bool is_single; /* for one message, which is the response itself */
@@ -17,10 +18,13 @@ struct api_query {  /* of a GET under /api */
     uint32_t wait_ms;
     char room[ROOM_MAX]; /* only events of this room; room_len 0 = of all */
     size_t room_len;
-    uint64_t kinds; /* bits 1 << enum event_kind; only messages unless the client wants others */
+    bool kinds[EVENT_KINDS]; /* only messages unless the client wants others */
 };
 
-#define ALL_KINDS ((UINT64_C(1) << EVENT_KINDS) - 1)
+static inline bool api_query_has_all_kinds(const struct api_query *query)
+{
+    return memchr(query->kinds, false, sizeof query->kinds) == NULL;
+}
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 
 /* Parses the request's query. If it is invalid, responds and returns false. */

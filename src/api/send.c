@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "chat/body.h"
 #include "chat/file_tokens.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
@@ -39,8 +40,10 @@ bool api_send_read(struct params *params, enum event_kind kind, const struct jso
                    struct field_error *error)
 {
     /* The other commands have at most one member of their own. */
-    struct field fields[] = {
-        {.name = "sender"}, {.name = "id"}, {event_kinds[kind].member, .is_required = true}, {0}};
+    struct field fields[] = {{.name = "sender"},
+                             {.name = "id"},
+                             {event_kinds[kind].body->typed_as, .is_required = true},
+                             {0}};
     if (kind == EVENT_MESSAGE_PINNED) fields[2] = (struct field){"pinned", .type = FIELD_FLAG};
     if (kind != EVENT_MESSAGE_SENT) return fields_read_json(params, fields, body, error);
     if (!fields_read_json(params, message_fields, body, error)) return false;
@@ -51,7 +54,7 @@ bool api_send_read(struct params *params, enum event_kind kind, const struct jso
 
 static struct slice text_of(const struct api_target *target, const struct params *params)
 {
-    const char *member = event_kinds[target->kind].member;
+    const char *member = event_kinds[target->kind].body->typed_as;
     if (target->kind == EVENT_MESSAGE_PINNED)
         return slice_from(params_flag(params, "pinned") ? "yes" : "no");
     return member == NULL ? target->reaction : params_get(params, member);
@@ -203,7 +206,7 @@ void api_send(struct request_context *ctx, const struct http_request *request,
     struct field_error error;
     struct json *body;
     if (access_is_closed(ctx) || !input_json(ctx, request, &body)) return;
-    if (body == NULL && event_kinds[target->kind].member != NULL)
+    if (body == NULL && event_kinds[target->kind].body->typed_as != NULL)
         context_error(ctx, 400, "bad_json", "The body is empty.");
     else if (!api_send_read(params, target->kind, body, &error))
         context_error(ctx, 400, "bad_body", "%s", error.message.text);

@@ -1,7 +1,9 @@
 #include "chat/account.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
+#include "chat/body.h"
 #include "chat/permissions.h"
 
 struct slice account_name(const struct account *account)
@@ -162,12 +164,29 @@ static void set_text(char *out, size_t size, struct slice text)
     if (text.len > 0) memcpy(out, text.at, text.len);
 }
 
-/* Returns the number that it replaces. */
-static uint64_t replace(uint64_t *number, uint64_t by)
+/* Makes `number` the newest event of its kind, and erases the one before. 0 = there is none. */
+static void replace(struct account *account, enum event_kind kind, uint64_t number,
+                    struct account_erasures *erasures)
 {
-    uint64_t before = *number;
-    *number = by;
-    return before;
+    const struct body *body = event_kinds[kind].body;
+    if (body->newest.size == 0) return;
+    uint64_t before = member_number(account, body->newest);
+    member_set_number(account, body->newest, number);
+    if (before == 0 || !is_erasable_kind(kind, DATA_FORMAT_NEWEST)) return;
+    erasures->numbers[erasures->count++] = before;
+    erasures->needs_wipe |= body->is_wiped;
+}
+
+static void set_property(struct account *account, const struct event *event,
+                         const struct account_body *body, struct account_erasures *erasures)
+{
+    FOR_FIELDS(field, event_kinds[event->kind].body) {
+        if (body_field_is_number(field))
+            member_set_number(account, field->kept, member_number(body, field->value));
+        else
+            member_set_text(account, field->kept, member_slice(body, field->value));
+    }
+    replace(account, event->kind, event->number, erasures);
 }
 
 static void create(struct account *account, const struct event *event,
@@ -188,15 +207,9 @@ static void create(struct account *account, const struct event *event,
 
 static void erase(struct account *account, struct account_erasures *erasures)
 {
-    *erasures = (struct account_erasures){.login = account->login_number,
-                                          .name = account->name_number,
-                                          .picture = account->picture_number,
-                                          .proof = account->proof_number,
-                                          .status = account->status_number,
-                                          .choices = account->choices_number,
-                                          .factor = account->factor_number,
-                                          .contact = account->contact_number,
-                                          .needs_wipe = true};
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        replace(account, kind, 0, erasures);
+    erasures->needs_wipe = true;
     *account = (struct account){.id = account->id,
                                 .role = ROLE_MEMBER,
                                 .is_erased = true,
@@ -218,8 +231,7 @@ static void lock(struct account *account, const struct event *event)
 static void set_factor(struct account *account, uint64_t number, const struct account_body *body,
                        struct account_erasures *erasures)
 {
-    erasures->factor = replace(&account->factor_number, number);
-    erasures->needs_wipe |= erasures->factor != 0;
+    replace(account, EVENT_FACTOR_SET, number, erasures);
     account->code_step = body->step;
     memset(account->factor_seed, 0, FACTOR_SEED_SIZE);
     account->has_factor =
@@ -229,12 +241,12 @@ static void set_factor(struct account *account, uint64_t number, const struct ac
 static void set_proof(struct account *account, const struct event *event,
                       const struct account_body *body, struct account_erasures *erasures)
 {
-    erasures->proof = replace(&account->proof_number, event->number);
-    erasures->needs_wipe = erasures->proof != 0;
+    bool is_first = account->proof_number == 0;
+    replace(account, event->kind, event->number, erasures);
     set_text(account->proof, sizeof account->proof, body->text);
     account->is_locked = account->is_covered = false;
     account->has_identity = event->kind == EVENT_IDENTITY_LINKED;
-    if (erasures->proof != 0 || !account->has_identity) account->is_admitted = false;
+    if (!is_first || !account->has_identity) account->is_admitted = false;
     if (account->has_identity) set_factor(account, 0, body, erasures);
 }
 
@@ -244,31 +256,8 @@ static void change(struct account *account, const struct event *event,
     switch ((int)event->kind) {
     case EVENT_ACCOUNTS_ENABLED:
     case EVENT_ACCOUNT_CREATED: create(account, event, body); break;
-    case EVENT_LOGIN_SET:
-        erasures->login = replace(&account->login_number, event->number);
-        set_text(account->login, sizeof account->login, body->text);
-        break;
-    case EVENT_NAME_SET:
-        erasures->name = replace(&account->name_number, event->number);
-        set_text(account->name, sizeof account->name, body->text);
-        break;
-    case EVENT_STATUS_SET:
-        erasures->status = replace(&account->status_number, event->number);
-        set_text(account->status, sizeof account->status, body->text);
-        account->status_ends_ms = body->ends_ms;
-        break;
-    case EVENT_SLACK_USER_SET:
-        set_text(account->slack_id, sizeof account->slack_id, body->text);
-        break;
-    case EVENT_CONTACT_SET:
-        erasures->contact = replace(&account->contact_number, event->number);
-        erasures->needs_wipe = erasures->contact != 0;
-        set_text(account->email, sizeof account->email, body->email);
-        set_text(account->full_name, sizeof account->full_name, body->text);
-        break;
     case EVENT_PICTURE_SET:
-        erasures->picture =
-            replace(&account->picture_number, event->files.len > 0 ? event->number : 0);
+        replace(account, event->kind, event->files.len > 0 ? event->number : 0, erasures);
         erasures->needs_wipe = true;
         break;
     case EVENT_PASSWORD_SET:
@@ -277,29 +266,28 @@ static void change(struct account *account, const struct event *event,
     case EVENT_FACTOR_ENDED: set_factor(account, 0, body, erasures); break;
     case EVENT_CODE_USED: account->code_step = body->step; break;
     case EVENT_PROVIDER_ALLOWED: account->is_covered = true; break;
-    case EVENT_SIGN_IN_RULE_SET:
-        account->rule = body->rule;
-        account->rule_number = event->number;
-        break;
     case EVENT_SESSION_RENEWED: /* a provider or a proxy has named the person again */
         if (!account_has_password(account)) account->signed_in_ms = event->at_ms;
         break;
-    case EVENT_ROLE_SET: account->role = body->role; break;
     case EVENT_ACCOUNT_DEACTIVATED: account->is_active = false; break;
     case EVENT_ACCOUNT_ACTIVATED: account->is_active = true; break;
     case EVENT_ACCOUNT_ERASED: erase(account, erasures); break;
     case EVENT_SESSION_BEGAN: account->signed_in_ms = event->at_ms; break;
     case EVENT_RESET_LINK_MADE: lock(account, event); break;
     case EVENT_NOTIFICATIONS_SET:
-        if (is_erasable(event))
-            erasures->choices = replace(&account->choices_number, event->number);
+        if (is_erasable(event)) replace(account, event->kind, event->number, erasures);
         (void)notify_choices_read(&account->choices, body->text);
         break;
-    case EVENT_TEAM_NAMED: set_text(account->team, sizeof account->team, body->text); break;
     case EVENT_PUSH_KEY_MADE:
         account->has_push_key = slice_to_bytes(body->text, account->push_key, PUSH_PRIVATE_SIZE);
         break;
-    default: break;
+    case EVENT_TOKEN_SET:
+    case EVENT_INVITATION_MADE:
+    case EVENT_CREDENTIAL_ENDED:
+    case EVENT_PROVIDER_REFUSED:
+    case EVENT_PUSH_SUBSCRIBED:
+    case EVENT_PUSH_ENDED: break; /* these change only credentials */
+    default: assert(is_property_kind(event->kind)); set_property(account, event, body, erasures);
     }
     if (is_credential_kind(event->kind)) add_credential(account, event, body->credential);
 }

@@ -239,8 +239,9 @@ void account_body_add(struct buf *out, enum event_kind kind, const struct accoun
 
 /* ---- events ---- */
 
-struct account_erasures { /* events whose bodies the store must erase; 0 = none */
-    uint64_t login, name, picture, proof, status, choices, factor, contact;
+struct account_erasures {
+    uint64_t numbers[EVENT_KINDS]; /* of the events whose bodies the store must erase */
+    size_t count;
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 

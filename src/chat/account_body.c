@@ -1,8 +1,8 @@
-/* Reads and writes the bodies of events about accounts. account.h lists their forms. */
-#include <inttypes.h>
+/* Reads and writes the bodies of events about accounts, as kinds.c declares them. */
+#include <assert.h>
 
 #include "base/text.h"
-#include "chat/account.h"
+#include "chat/body.h"
 
 const char *const role_names[ROLES] = {"member", "admin", "bot", "operator"};
 const char *const way_names[WAYS] = {"password", "provider", "proxy"};
@@ -40,217 +40,151 @@ bool email_is_valid(struct slice email)
            !text_has_controls(email);
 }
 
+/* ---- members ---- */
+
+uint64_t member_number(const void *whole, struct struct_member member)
+{
+    const void *at = (const char *)whole + member.offset;
+    return member.size == sizeof(uint64_t) ? *(const uint64_t *)at : *(const uint32_t *)at;
+}
+
+void member_set_number(void *whole, struct struct_member member, uint64_t number)
+{
+    void *at = (char *)whole + member.offset;
+    if (member.size == sizeof(uint64_t))
+        *(uint64_t *)at = number;
+    else
+        *(uint32_t *)at = (uint32_t)number;
+}
+
+struct slice member_slice(const void *whole, struct struct_member member)
+{
+    const void *at = (const char *)whole + member.offset;
+    return *(const struct slice *)at;
+}
+
+struct slice member_text(const void *whole, struct struct_member member)
+{
+    return slice_from((const char *)whole + member.offset);
+}
+
+void member_set_text(void *whole, struct struct_member member, struct slice text)
+{
+    char *at = (char *)whole + member.offset;
+    assert(text.len < member.size);
+    memset(at, 0, member.size);
+    if (text.len > 0) memcpy(at, text.at, text.len);
+}
+
 /* ---- reading ---- */
 
-static bool take_number(struct slice *rest, uint64_t *number)
+static bool is_in_range(const struct body_field *field, uint64_t number)
 {
-    return slice_to_u64(slice_cut(rest, ' '), number);
+    return number >= field->least && number <= field->most;
 }
 
-static bool take_time(struct slice *rest, int64_t *ms)
+static bool is_line(struct slice text, uint64_t max)
 {
-    uint64_t number = 0;
-    if (!take_number(rest, &number) || number > AT_MS_MAX) return false;
-    *ms = (int64_t)number;
-    return true;
+    return text.len > 0 && text.len <= max && text_valid(text) && !text_has_controls(text) &&
+           slice_find(text, '\n') == text.len;
 }
 
-static bool take_hex(struct slice *rest, void *bytes, size_t size)
+static bool read_number(uint64_t *number, const struct body_field *field, struct slice text)
 {
-    return slice_to_bytes(slice_cut(rest, ' '), bytes, size);
+    if (field->type != BODY_CHOICE)
+        return slice_to_u64(text, number) && is_in_range(field, *number);
+    for (*number = field->least; *number <= field->most; ++*number)
+        if (slice_is(text, field->choices[*number])) return true;
+    return false;
 }
 
-static bool take_line(struct account_body *body, struct slice rest, size_t max)
+static bool read_field(struct account_body *body, const struct body_field *field, struct slice text)
 {
-    body->text = rest;
-    return rest.len > 0 && rest.len <= max && text_valid(rest) && !text_has_controls(rest) &&
-           slice_find(rest, '\n') == rest.len;
-}
-
-static bool read_created(struct account_body *body, struct slice rest)
-{
-    struct slice role = slice_cut(&rest, ' ');
-    if (slice_is(role, role_names[ROLE_BOT])) {
-        body->role = ROLE_BOT;
-        return take_time(&rest, &body->created_ms) && take_line(body, rest, BOT_NAME_MAX);
+    void *value = (char *)body + field->value.offset;
+    uint64_t number;
+    if (text.len == 0 && field->may_be_empty) return true;
+    if (field->type == BODY_HEX) return slice_to_bytes(text, value, field->value.size);
+    if (body_field_is_number(field)) {
+        if (!read_number(&number, field, text)) return false;
+        member_set_number(body, field->value, number);
+        return true;
     }
-    if (!role_read(&body->role, role)) return false;
-    return rest.len == 0 || (take_hex(&rest, &body->inviter, sizeof body->inviter) &&
-                             slice_to_u64(rest, &body->number) && body->number != 0);
+    if (field->type != BODY_TEXT && !is_line(text, field->most)) return false;
+    if (field->type == BODY_LABEL)
+        member_set_text(body, field->value, text);
+    else
+        *(struct slice *)value = text;
+    return field->is_valid == NULL || field->is_valid(text);
 }
 
-static bool read_session(struct account_body *body, struct slice rest)
+static bool read_form(struct account_body *body, const struct body *form, struct slice rest)
 {
-    struct credential *session = &body->credential;
-    struct slice way = slice_cut(&rest, ' ');
-    while (session->way < WAYS && !slice_is(way, way_names[session->way]))
-        session->way++;
-    if (session->way == WAYS || !take_number(&rest, &body->number)) return false;
-    if (!take_line(body, rest, CLIENT_MAX)) return false;
-    memcpy(session->client, rest.at, rest.len);
-    return true;
-}
-
-static bool read_credential(struct account_body *body, enum credential_kind kind, struct slice rest)
-{
-    struct credential *credential = &body->credential;
-    uint64_t uses = 0;
-    credential->kind = kind;
-    if (!take_hex(&rest, credential->digest, sizeof credential->digest)) return false;
-    if (kind == CREDENTIAL_TOKEN) {
-        if (slice_is(rest, "write")) credential->scope = SCOPE_WRITE;
-        if (slice_is(rest, "read")) credential->scope = SCOPE_READ;
-        return rest.len == 0 || credential->scope != SCOPE_UNKNOWN;
+    *body = (struct account_body){.credential.kind = form->makes};
+    if (rest.len == 0 && form->may_be_empty) return true;
+    FOR_FIELDS(field, form) {
+        if (field[1].type == BODY_END && !form->may_end_with_blank)
+            return read_field(body, field, rest);
+        if (!read_field(body, field, slice_cut(&rest, ' '))) return false;
     }
-    if (!take_hex(&rest, credential->cluster, sizeof credential->cluster)) return false;
-    if (kind == CREDENTIAL_SESSION) return read_session(body, rest);
-    if (!take_time(&rest, &credential->ends_ms)) return false;
-    if (kind == CREDENTIAL_RESET_LINK) return rest.len == 0;
-    if (!take_number(&rest, &uses) || uses == 0 || uses > INVITATION_USES_MAX) return false;
-    credential->uses_left = (uint32_t)uses;
-    return role_read(&credential->role, rest);
-}
-
-static bool read_notifications(struct account_body *body, enum event_kind kind, struct slice rest)
-{
-    struct notify_choices choices;
-    struct subscription subscription;
-    uint8_t key[PUSH_PRIVATE_SIZE];
-    if (kind == EVENT_PUSH_SUBSCRIBED && !take_number(&rest, &body->number)) return false;
-    body->text = rest;
-    if (kind == EVENT_PUSH_SUBSCRIBED) return subscription_read(&subscription, rest);
-    return kind == EVENT_PUSH_KEY_MADE ? slice_to_bytes(rest, key, sizeof key)
-                                       : notify_choices_read(&choices, rest);
-}
-
-static bool read_status(struct account_body *body, struct slice rest)
-{
-    uint64_t ends_ms;
-    if (rest.len == 0) return true;
-    if (!take_number(&rest, &ends_ms) || ends_ms > AT_MS_MAX) return false;
-    body->ends_ms = (int64_t)ends_ms;
-    return take_line(body, rest, PERSON_STATUS_MAX);
-}
-
-static bool read_code(struct account_body *body, bool has_seed, struct slice rest)
-{
-    uint8_t seed[FACTOR_SEED_SIZE];
-    if (!take_number(&rest, &body->number) || !take_number(&rest, &body->step)) return false;
-    body->text = rest;
-    return has_seed ? slice_to_bytes(rest, seed, sizeof seed) : rest.len == 0;
-}
-
-static bool read_contact(struct account_body *body, struct slice rest)
-{
-    body->email = slice_cut(&rest, ' ');
-    return (body->email.len == 0 || email_is_valid(body->email)) &&
-           (rest.len == 0 || take_line(body, rest, NAME_MAX_BYTES));
+    return rest.len == 0;
 }
 
 bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text)
 {
+    const struct body *form = is_account_kind(kind) ? event_kinds[kind].body : NULL;
+    for (; form != NULL; form = form->other)
+        if (read_form(body, form, text)) return true;
     *body = (struct account_body){.role = ROLE_MEMBER};
-    switch ((int)kind) {
-    case EVENT_ACCOUNT_CREATED: return read_created(body, text);
-    case EVENT_LOGIN_SET: return take_line(body, text, LOGIN_MAX) && login_is_valid(text);
-    case EVENT_NAME_SET: return take_line(body, text, NAME_MAX_BYTES) && !text_blank(text);
-    case EVENT_TEAM_NAMED: return text.len == 0 || take_line(body, text, NAME_MAX_BYTES);
-    case EVENT_STATUS_SET: return read_status(body, text);
-    case EVENT_SLACK_USER_SET: return take_line(body, text, SLACK_ID_MAX);
-    case EVENT_CONTACT_SET: return read_contact(body, text);
-    case EVENT_ROLE_SET: return role_read(&body->role, text);
-    case EVENT_SIGN_IN_RULE_SET: return rule_read(&body->rule, text);
-    case EVENT_FACTOR_SET:
-    case EVENT_CODE_USED: return read_code(body, kind == EVENT_FACTOR_SET, text);
-    case EVENT_PASSWORD_SET:
-    case EVENT_IDENTITY_LINKED:
-        return take_number(&text, &body->number) && take_line(body, text, PASSWORD_HASH_MAX);
-    case EVENT_TOKEN_SET: return read_credential(body, CREDENTIAL_TOKEN, text);
-    case EVENT_SESSION_BEGAN: return read_credential(body, CREDENTIAL_SESSION, text);
-    case EVENT_INVITATION_MADE: return read_credential(body, CREDENTIAL_INVITATION, text);
-    case EVENT_RESET_LINK_MADE: return read_credential(body, CREDENTIAL_RESET_LINK, text);
-    case EVENT_SESSION_RENEWED:
-    case EVENT_PUSH_ENDED:
-    case EVENT_CREDENTIAL_ENDED: return slice_to_u64(text, &body->number);
-    case EVENT_NOTIFICATIONS_SET:
-    case EVENT_PUSH_KEY_MADE:
-    case EVENT_PUSH_SUBSCRIBED: return read_notifications(body, kind, text);
-    default: return text.len == 0;
-    }
+    return false;
 }
 
 /* ---- writing ---- */
 
-static void add_created(struct buf *out, const struct account_body *body)
+static bool fits(const struct body *form, const struct account_body *body)
 {
-    buf_add(out, slice_from(role_names[body->role]));
-    if (body->role == ROLE_BOT) {
-        buf_printf(out, " %" PRId64 " ", body->created_ms);
-        buf_add(out, body->text);
-    } else if (body->number != 0) {
-        buf_add_char(out, ' ');
-        buf_add_hex(out, &body->inviter, sizeof body->inviter);
-        buf_printf(out, " %" PRIu64, body->number);
+    FOR_FIELDS(field, form) {
+        if (body_field_is_number(field) && !is_in_range(field, member_number(body, field->value)))
+            return false;
     }
+    return true;
 }
 
-static void add_credential(struct buf *out, enum event_kind kind, const struct account_body *body)
+const struct body *body_form(enum event_kind kind, const struct account_body *values)
 {
-    const struct credential *credential = &body->credential;
-    buf_add_hex(out, credential->digest, sizeof credential->digest);
-    if (credential->scope != SCOPE_UNKNOWN)
-        buf_add(out, slice_from(credential->scope == SCOPE_READ ? " read" : " write"));
-    if (kind == EVENT_TOKEN_SET) return;
-    buf_add_char(out, ' ');
-    buf_add_hex(out, credential->cluster, sizeof credential->cluster);
-    if (kind == EVENT_SESSION_BEGAN)
-        buf_printf(out, " %s %" PRIu64 " %s", way_names[credential->way], body->number,
-                   credential->client);
-    else
-        buf_printf(out, " %" PRId64, credential->ends_ms);
-    if (kind == EVENT_INVITATION_MADE)
-        buf_printf(out, " %" PRIu32 " %s", credential->uses_left, role_names[credential->role]);
+    const struct body *form = event_kinds[kind].body;
+    while (form->other != NULL && !fits(form, values))
+        form = form->other;
+    return form;
+}
+
+static void add_field(struct buf *out, const struct body_field *field,
+                      const struct account_body *body)
+{
+    struct struct_member value = field->value;
+    switch (field->type) {
+    case BODY_END: break;
+    case BODY_NUMBER:
+    case BODY_EVENT: buf_add_u64(out, member_number(body, value)); break;
+    case BODY_CHOICE: buf_add(out, slice_from(field->choices[member_number(body, value)])); break;
+    case BODY_HEX: buf_add_hex(out, (const char *)body + value.offset, value.size); break;
+    case BODY_TEXT:
+    case BODY_LINE: buf_add(out, member_slice(body, value)); break;
+    case BODY_LABEL: buf_add(out, member_text(body, value)); break;
+    }
 }
 
 void account_body_add(struct buf *out, enum event_kind kind, const struct account_body *body)
 {
-    switch ((int)kind) {
-    case EVENT_ACCOUNT_CREATED: add_created(out, body); break;
-    case EVENT_LOGIN_SET:
-    case EVENT_NOTIFICATIONS_SET:
-    case EVENT_PUSH_KEY_MADE:
-    case EVENT_TEAM_NAMED:
-    case EVENT_SLACK_USER_SET:
-    case EVENT_NAME_SET: buf_add(out, body->text); break;
-    case EVENT_CONTACT_SET:
-        buf_add(out, body->email);
-        if (body->text.len > 0) buf_add_char(out, ' ');
-        buf_add(out, body->text);
-        break;
-    case EVENT_STATUS_SET:
-        if (body->text.len > 0) buf_printf(out, "%" PRId64 " ", body->ends_ms);
-        buf_add(out, body->text);
-        break;
-    case EVENT_ROLE_SET: buf_add(out, slice_from(role_names[body->role])); break;
-    case EVENT_SIGN_IN_RULE_SET: buf_add(out, slice_from(rule_names[body->rule])); break;
-    case EVENT_FACTOR_SET:
-    case EVENT_CODE_USED:
-        buf_printf(out, "%" PRIu64 " %" PRIu64, body->number, body->step);
-        if (kind == EVENT_FACTOR_SET) buf_printf(out, " %.*s", (int)body->text.len, body->text.at);
-        break;
-    case EVENT_PASSWORD_SET:
-    case EVENT_PUSH_SUBSCRIBED:
-    case EVENT_IDENTITY_LINKED:
-        buf_printf(out, "%" PRIu64 " ", body->number);
-        buf_add(out, body->text);
-        break;
-    case EVENT_TOKEN_SET:
-    case EVENT_SESSION_BEGAN:
-    case EVENT_INVITATION_MADE:
-    case EVENT_RESET_LINK_MADE: add_credential(out, kind, body); break;
-    case EVENT_SESSION_RENEWED:
-    case EVENT_PUSH_ENDED:
-    case EVENT_CREDENTIAL_ENDED: buf_add_u64(out, body->number); break;
-    default: break;
+    if (!is_account_kind(kind)) return;
+    const struct body *form = body_form(kind, body);
+    size_t start = out->len;
+    FOR_FIELDS(field, form) {
+        size_t before_blank = out->len;
+        if (field != form->fields) buf_add_char(out, ' ');
+        size_t before_field = out->len;
+        add_field(out, field, body);
+        if (field[1].type != BODY_END || out->len > before_field || out->overflowed) continue;
+        /* The last field is empty. If it is required, the caller wants to clear the property. */
+        buf_truncate(out, form->may_be_empty && !field->may_be_empty ? start : before_blank);
     }
 }

@@ -1,11 +1,17 @@
-/* The stored form of an account: the members in the order of walk_account, then those of each
- * membership and each credential. Numbers are little-endian, and texts are padded with zeros. One
- * function describes the layout for both directions. */
+/* The stored form of an account: its properties from FORMAT_PROPERTIES on, the members in the order
+ * of walk_account, then those of each membership and each credential. Numbers are little-endian.
+ *
+ *   a property   PROPERTY_TAG u8 | kind u16 | its event's number u64 | its fields
+ *   a field      a number u64, or a text after its length u16
+ *
+ * Properties are in the order of their kinds. The other members are as released: their texts are
+ * padded with zeros, and one function describes the layout for both directions. */
 #include "base/little_endian.h"
 #include "base/wire.h"
-#include "chat/account.h"
+#include "chat/body.h"
 
 enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
+enum { PROPERTY_TAG = 0xff }; /* differs from each role, with which the other members begin */
 /* All but the first need data format 4. */
 enum {
     HAS_PUSH_KEY = 1,
@@ -159,10 +165,60 @@ static void walk_account(struct codec *codec, struct account *account)
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 
+static bool is_listed(enum event_kind kind)
+{
+    return event_kinds[kind].format >= FORMAT_PROPERTIES && is_property_kind(kind);
+}
+
+static void walk_property(struct codec *codec, struct account *account, const struct body *body)
+{
+    uint64_t newest = number(codec, member_number(account, body->newest), 8);
+    member_set_number(account, body->newest, newest);
+    codec->in.failed |= newest == 0;
+    FOR_FIELDS(field, body) {
+        bool is_number = body_field_is_number(field);
+        uint64_t value = is_number ? number(codec, member_number(account, field->kept), 8)
+                                   : number(codec, member_text(account, field->kept).len, 2);
+        if (value > field->most)
+            codec->in.failed = true;
+        else if (is_number)
+            member_set_number(account, field->kept, value);
+        else
+            bytes(codec, (char *)account + field->kept.offset, (size_t)value);
+    }
+}
+
+static void write_properties(struct codec *codec, struct account *account)
+{
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+        const struct body *body = event_kinds[kind].body;
+        if (!is_listed(kind) || member_number(account, body->newest) == 0) continue;
+        (void)number(codec, PROPERTY_TAG, 1);
+        (void)number(codec, kind, 2);
+        walk_property(codec, account, body);
+    }
+}
+
+static void read_properties(struct codec *codec, struct account *account)
+{
+    struct wire *in = &codec->in;
+    uint64_t previous = 0;
+    while (!in->failed && in->rest.len > 0 && (uint8_t)in->rest.at[0] == PROPERTY_TAG) {
+        (void)number(codec, 0, 1);
+        uint64_t kind = number(codec, 0, 2);
+        if (kind <= previous || kind >= EVENT_KINDS || !is_listed((enum event_kind)kind))
+            in->failed = true;
+        else
+            walk_property(codec, account, event_kinds[kind].body);
+        previous = kind;
+    }
+}
+
 void account_encode(struct buf *out, const struct account *account)
 {
     struct codec codec = {.out = out};
     struct account copy = *account;
+    write_properties(&codec, &copy);
     walk_account(&codec, &copy);
     for (size_t i = 0; i < account->memberships_count; i++) {
         struct membership membership = account->memberships[i];
@@ -178,6 +234,7 @@ struct shared *account_decode(const struct sender_id *id, struct slice value)
 {
     struct codec codec = {.in = wire_of(value)};
     struct account head = {.id = *id};
+    read_properties(&codec, &head);
     walk_account(&codec, &head);
     size_t size = head.memberships_count * MEMBERSHIP_SIZE;
     if (codec.in.failed || size > codec.in.rest.len ||

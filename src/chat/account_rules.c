@@ -1,5 +1,6 @@
 #include "chat/account_rules.h"
 
+#include "chat/body.h"
 #include "chat/permissions.h"
 
 enum { ADDING_MS = 10 * 60 * 1000 }; /* for the commands that add a person */
@@ -179,6 +180,25 @@ static enum chat_rejection judge_invitation(const struct judging *judging)
     return unless(count < INVITATIONS_MAX, CHAT_INVITATIONS_FULL);
 }
 
+/* For a kind whose row says all about who may send it. The sender is the account itself or an
+ * administrator. */
+static enum chat_rejection judge_author(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    enum kind_author author = event_kinds[command->kind].author;
+    const struct account *sender = accounts_find(judging->accounts, &command->sender_id);
+    if (author == BY_OWNER)
+        return unless(judging->is_own || kind_has(command->kind, KIND_FOR_OTHERS), CHAT_FORBIDDEN);
+    return unless(author == BY_ADMIN || (sender != NULL && sender->role == ROLE_OPERATOR),
+                  CHAT_FORBIDDEN);
+}
+
+/* Any other kind needs a rule of its own. */
+static enum chat_rejection judge_property(const struct judging *judging)
+{
+    return is_property_kind(judging->command->kind) ? judge_author(judging) : CHAT_FORBIDDEN;
+}
+
 static enum chat_rejection judge_person(const struct judging *judging)
 {
     const struct account *account = judging->account;
@@ -201,9 +221,10 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_PROVIDER_ALLOWED:
     case EVENT_PROVIDER_REFUSED:
         return unless(judging->is_own && account->has_identity, CHAT_FORBIDDEN);
-    case EVENT_STATUS_SET:
+    case EVENT_PICTURE_SET:
+    case EVENT_RESET_LINK_MADE:
     case EVENT_NOTIFICATIONS_SET:
-    case EVENT_TOKEN_SET: return unless(judging->is_own, CHAT_FORBIDDEN);
+    case EVENT_TOKEN_SET: return judge_author(judging);
     case EVENT_PUSH_SUBSCRIBED:
         return judging->is_own ? unless(session != NULL, CHAT_NO_CREDENTIAL) : CHAT_FORBIDDEN;
     case EVENT_PUSH_ENDED:
@@ -214,7 +235,7 @@ static enum chat_rejection judge_person(const struct judging *judging)
         if (session == NULL || session->way == WAY_PASSWORD)
             return unless(session != NULL, CHAT_NO_CREDENTIAL);
         return unless(judging->is_own && judging->command->format >= 4, CHAT_NO_CREDENTIAL);
-    default: return CHAT_ACCEPTED;
+    default: return judge_property(judging);
     }
 }
 
@@ -244,7 +265,8 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_ACCOUNT_CREATED)
         return judging->body.role == ROLE_BOT ? judge_new_bot(judging) : judge_new_person(judging);
     if (account == NULL) return CHAT_NO_BOT; /* people are looked up before their commands */
-    if (kind_has(kind, KIND_OF_TEAM)) return unless(account->role == ROLE_OPERATOR, CHAT_FORBIDDEN);
+    if (kind_has(kind, KIND_OF_TEAM))
+        return account->role == ROLE_OPERATOR ? judge_property(judging) : CHAT_FORBIDDEN;
     if (kind == EVENT_SLACK_USER_SET)
         return unless(account->role != ROLE_OPERATOR, CHAT_NO_ACCOUNT);
     if (account->role == ROLE_BOT) return judge_bot(judging);

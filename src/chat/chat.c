@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/body.h"
 #include "chat/bot_rooms.h"
 #include "chat/changes.h"
 #include "chat/message_rules.h"
@@ -191,7 +192,7 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
 {
     enum chat_rejection rejection = check_lawful(command);
     if (rejection != CHAT_ACCEPTED) return rejection;
-    bool is_typed = event_kinds[command->kind].member != NULL;
+    bool is_typed = event_kinds[command->kind].body->typed_as != NULL;
     if (is_typed && text_code_points(command->text) > limits->text_code_points_max)
         return CHAT_TEXT_TOO_LONG;
     struct slice emoji = slice_skip(command->text, 1);

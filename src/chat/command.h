@@ -48,8 +48,6 @@
 
 struct buf;
 
-enum { DATA_FORMAT_NEWEST = 4 }; /* see cluster/formats.h */
-
 struct command {
     enum event_kind kind;
     struct slice room, sender, text;

@@ -126,23 +126,3 @@ bool expiry_read(struct slice body, uint64_t *seq, int64_t *sent_ms)
     *sent_ms = (int64_t)ms;
     return *seq > 0 && ms <= (uint64_t)AT_MS_MAX;
 }
-
-enum chat_rejection deletion_check_body(enum event_kind kind, struct slice body)
-{
-    struct sender_id id;
-    uint64_t number;
-    uint32_t seconds;
-    int64_t sent_ms;
-    bool is_valid;
-    switch ((int)kind) {
-    case EVENT_MESSAGES_EXPIRED: is_valid = expiry_read(body, &number, &sent_ms); break;
-    case EVENT_ROOM_DELETED: is_valid = body.len == 0; break;
-    case EVENT_PURGE_BEGAN: is_valid = slice_to_bytes(body, &id, sizeof id); break;
-    case EVENT_PURGE_ENDED: is_valid = slice_to_u64(body, &number); break;
-    default:
-        is_valid = retention_read(&seconds, body) &&
-                   (seconds != RETENTION_DEFAULT || kind == EVENT_ROOM_RETENTION_SET);
-        return is_valid ? CHAT_ACCEPTED : CHAT_RETENTION_INVALID;
-    }
-    return is_valid ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
-}

@@ -57,7 +57,6 @@ bool deletions_decode(struct deletions *deletions, const char bytes[DELETIONS_SI
 
 /* Reads the body of messages_expired. */
 bool expiry_read(struct slice body, uint64_t *seq, int64_t *sent_ms);
-enum chat_rejection deletion_check_body(enum event_kind kind, struct slice body);
 
 struct chat;
 struct chat_room;

@@ -135,11 +135,9 @@ static inline bool is_removal(const struct event *event)
     return event->kind == EVENT_MESSAGE_REMOVED || event->kind == EVENT_DESCRIPTION_REMOVED;
 }
 
-/* May it lack its body? Data format 3 keeps every notifications_set whole. */
 static inline bool is_erasable(const struct event *event)
 {
-    return kind_has(event->kind, KIND_ERASABLE) ||
-           (event->kind == EVENT_NOTIFICATIONS_SET && event->version >= 4);
+    return is_erasable_kind(event->kind, event->version);
 }
 
 /* Other events follow the same rules in data formats 2 and 3. An erased message may have had

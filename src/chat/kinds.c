@@ -1,7 +1,10 @@
 #include "chat/kinds.h"
 
+#include <assert.h>
+
 #include "base/ascii.h"
 #include "base/text.h"
+#include "chat/body.h"
 #include "chat/changes.h"
 #include "chat/chat.h"
 #include "chat/room.h"
@@ -127,10 +130,208 @@ static enum chat_rejection check_settings(struct slice body)
                     text_valid(body));
 }
 
+static enum chat_rejection check_nothing(struct slice body)
+{
+    return valid_if(body.len == 0);
+}
+
+static enum chat_rejection check_expiry(struct slice body)
+{
+    uint64_t seq;
+    int64_t sent_ms;
+    return valid_if(expiry_read(body, &seq, &sent_ms));
+}
+
+static enum chat_rejection check_sender(struct slice body)
+{
+    struct sender_id id;
+    return valid_if(slice_to_bytes(body, &id, sizeof id));
+}
+
+static enum chat_rejection check_number(struct slice body)
+{
+    uint64_t number;
+    return valid_if(slice_to_u64(body, &number));
+}
+
+static enum chat_rejection check_room_retention(struct slice body)
+{
+    uint32_t seconds;
+    return retention_read(&seconds, body) ? CHAT_ACCEPTED : CHAT_RETENTION_INVALID;
+}
+
+static enum chat_rejection check_retention(struct slice body)
+{
+    return slice_is(body, "default") ? CHAT_RETENTION_INVALID : check_room_retention(body);
+}
+
+static bool is_visible(struct slice text)
+{
+    return !text_blank(text);
+}
+
+static bool is_choices(struct slice text)
+{
+    struct notify_choices choices;
+    return notify_choices_read(&choices, text);
+}
+
+static bool is_subscription(struct slice text)
+{
+    struct subscription subscription;
+    return subscription_read(&subscription, text);
+}
+
+static bool is_push_key(struct slice text)
+{
+    uint8_t key[PUSH_PRIVATE_SIZE];
+    return slice_to_bytes(text, key, sizeof key);
+}
+
+static bool is_seed(struct slice text)
+{
+    uint8_t seed[FACTOR_SEED_SIZE];
+    return slice_to_bytes(text, seed, sizeof seed);
+}
+
+/* ---- bodies about messages, rooms and the whole chat ---- */
+
+#define CHECKED(function, refers) .check = (function), .reference = (refers)
+
+static const struct body text_body = {CHECKED(check_text, REFERS_BY_LINKS), .typed_as = "text"};
+static const struct body description_body = {CHECKED(check_description, REFERS_BY_LINKS),
+                                             .typed_as = "description"};
+static const struct body digest_body = {CHECKED(check_digest, REFERS_BY_DIGEST)};
+static const struct body reaction_body = {CHECKED(check_reaction, REFERS_TO_NONE)};
+static const struct body emoji_body = {CHECKED(check_emoji, REFERS_TO_NONE)};
+static const struct body yes_or_no_body = {CHECKED(check_yes_or_no, REFERS_TO_NONE)};
+static const struct body shown_body = {CHECKED(check_shown, REFERS_TO_NONE)};
+static const struct body title_body = {CHECKED(check_title, REFERS_TO_NONE)};
+static const struct body direct_body = {CHECKED(check_direct, REFERS_TO_NONE)};
+static const struct body people_body = {CHECKED(check_people, REFERS_TO_NONE)};
+static const struct body person_body = {CHECKED(check_person, REFERS_TO_NONE)};
+static const struct body mark_body = {CHECKED(check_mark, REFERS_TO_NONE)};
+static const struct body slack_id_body = {CHECKED(check_slack_id, REFERS_TO_NONE)};
+static const struct body settings_body = {CHECKED(check_settings, REFERS_BY_NUMBER)};
+static const struct body nothing_body = {CHECKED(check_nothing, REFERS_TO_NONE)};
+static const struct body expiry_body = {CHECKED(check_expiry, REFERS_BY_SEQ)};
+static const struct body sender_body = {CHECKED(check_sender, REFERS_TO_NONE)};
+static const struct body purge_body = {CHECKED(check_number, REFERS_BY_NUMBER)};
+static const struct body retention_body = {CHECKED(check_retention, REFERS_TO_NONE)};
+static const struct body room_retention_body = {CHECKED(check_room_retention, REFERS_TO_NONE)};
+
+/* ---- bodies about accounts ---- */
+
+/* clang-format off */
+/* _Generic stops the build if a member has the wrong type for its field. */
+#define MEMBER(whole, name, ...) \
+    {offsetof(struct whole, name) + _Generic(((struct whole *)NULL)->name, __VA_ARGS__), \
+     sizeof(((struct whole *)NULL)->name)}
+#define ANY_NUMBER uint64_t: 0, int64_t: 0, uint32_t: 0
+#define FIELD(of_type, name, ...) \
+    .type = (of_type), .value = MEMBER(account_body, name, __VA_ARGS__)
+
+/* `name` is a member of struct account_body, and `place` one of struct account. */
+#define FIELDS(...)        .fields = (const struct body_field[]){__VA_ARGS__, {.type = BODY_END}}
+#define NO_FIELDS          .fields = (const struct body_field[]){{.type = BODY_END}}
+#define NUMBER(name, last) FIELD(BODY_NUMBER, name, ANY_NUMBER), .most = (last)
+#define TIME(name)         FIELD(BODY_NUMBER, name, int64_t: 0), .most = AT_MS_MAX
+#define EVENT(name)        FIELD(BODY_EVENT, name, uint64_t: 0), .most = UINT64_MAX
+#define HEX(name)          FIELD(BODY_HEX, name, uint8_t *: 0)
+#define TEXT(name, check)  FIELD(BODY_TEXT, name, struct slice: 0), .is_valid = (check)
+#define LINE(name, bytes)  FIELD(BODY_LINE, name, struct slice: 0), .most = (bytes)
+#define LABEL(name, bytes) FIELD(BODY_LABEL, name, char *: 0), .most = (bytes)
+#define CHOICE(name, words, last) \
+    FIELD(BODY_CHOICE, name, uint32_t: 0), .choices = (words), .most = (last)
+#define ROLE(name)         CHOICE(name, role_names, ROLE_ADMIN)
+#define KEPT_NUMBER(place) .kept = MEMBER(account, place, ANY_NUMBER)
+#define KEPT_LINE(name, place) \
+    LINE(name, sizeof(((struct account *)NULL)->place) - 1), \
+    .kept = MEMBER(account, place, char *: 0)
+#define NEWEST(place)      .newest = MEMBER(account, place, uint64_t: 0)
+
+/* Properties. From FORMAT_PROPERTIES on, each needs NEWEST. */
+static const struct body login_body = {
+    FIELDS({KEPT_LINE(text, login), .is_valid = login_is_valid}), NEWEST(login_number)};
+static const struct body name_body = {
+    FIELDS({KEPT_LINE(text, name), .is_valid = is_visible}), NEWEST(name_number)};
+static const struct body status_body = {
+    FIELDS({TIME(ends_ms), KEPT_NUMBER(status_ends_ms)}, {KEPT_LINE(text, status)}),
+    NEWEST(status_number), .may_be_empty = true};
+static const struct body contact_body = {
+    FIELDS({KEPT_LINE(email, email), .is_valid = email_is_valid, .may_be_empty = true},
+           {KEPT_LINE(text, full_name), .may_be_empty = true}),
+    NEWEST(contact_number), .is_wiped = true};
+static const struct body rule_body = {
+    FIELDS({CHOICE(rule, rule_names, RULE_PROVIDER), KEPT_NUMBER(rule)}), NEWEST(rule_number)};
+static const struct body role_body = {FIELDS({ROLE(role), KEPT_NUMBER(role)})};
+static const struct body team_body = {FIELDS({KEPT_LINE(text, team)}), .may_be_empty = true};
+static const struct body slack_user_body = {FIELDS({KEPT_LINE(text, slack_id)})};
+
+/* Credentials. */
+static const char *const scope_names[SCOPES] = {"", "write", "read"};
+static const struct body token_body = {
+    FIELDS({HEX(credential.digest)}, {CHOICE(credential.scope, scope_names, SCOPE_READ)}),
+    .makes = CREDENTIAL_TOKEN};
+static const struct body session_body = {
+    FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)},
+           {CHOICE(credential.way, way_names, WAY_PROXY)}, {EVENT(number)},
+           {LABEL(credential.client, CLIENT_MAX)}),
+    .makes = CREDENTIAL_SESSION};
+static const struct body invitation_body = {
+    FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)}, {TIME(credential.ends_ms)},
+           {NUMBER(credential.uses_left, INVITATION_USES_MAX), .least = 1},
+           {ROLE(credential.role)}),
+    .makes = CREDENTIAL_INVITATION};
+static const struct body reset_link_body = {
+    FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)}, {TIME(credential.ends_ms)}),
+    .makes = CREDENTIAL_RESET_LINK, .may_end_with_blank = true};
+
+/* The three forms of account_created. */
+static const struct body uninvited_body = {FIELDS({ROLE(role)}), .may_end_with_blank = true};
+static const struct body invited_body = {
+    FIELDS({ROLE(role)}, {HEX(inviter.bytes)}, {EVENT(number), .least = 1}),
+    .other = &uninvited_body};
+static const struct body new_bot_body = {
+    FIELDS({CHOICE(role, role_names, ROLE_BOT), .least = ROLE_BOT}, {TIME(created_ms)},
+           {LINE(text, BOT_NAME_MAX)}),
+    .other = &invited_body};
+
+/* Other kinds that account.c applies with code of their own. */
+static const struct body empty_body = {NO_FIELDS};
+static const struct body event_body = {FIELDS({EVENT(number)})};
+static const struct body picture_body = {NO_FIELDS, NEWEST(picture_number)};
+static const struct body proof_body = {
+    FIELDS({EVENT(number)}, {LINE(text, PASSWORD_HASH_MAX)}),
+    NEWEST(proof_number), .is_wiped = true};
+static const struct body factor_body = {
+    FIELDS({EVENT(number)}, {NUMBER(step, UINT64_MAX)}, {TEXT(text, is_seed)}),
+    NEWEST(factor_number), .is_wiped = true};
+static const struct body code_body = {
+    FIELDS({EVENT(number)}, {NUMBER(step, UINT64_MAX)}), .may_end_with_blank = true};
+static const struct body choices_body = {FIELDS({TEXT(text, is_choices)}), NEWEST(choices_number)};
+static const struct body push_key_body = {FIELDS({TEXT(text, is_push_key)})};
+static const struct body subscription_body = {
+    FIELDS({EVENT(number)}, {TEXT(text, is_subscription)})};
+/* clang-format on */
+
 /* ---- the table ---- */
 
+#define EVENT_KIND_CHECKS(name, type, format, subject, author, body, flags, audit, words)       \
+    static_assert((format) <= DATA_FORMAT_NEWEST, type " needs a higher DATA_FORMAT_NEWEST");   \
+    static_assert((author) != BY_ADMIN || (audit) != LOGS_NEVER,                                \
+                  type " must be in the audit log");                                            \
+    static_assert((audit) == LOGS_NEVER || sizeof(words) > 1, type " needs words for the log"); \
+    static_assert((format) < FORMAT_PROPERTIES || (subject) != SUBJECT_ACCOUNT ||               \
+                      ((flags) & (KIND_ERASABLE | KIND_OF_TEAM)) != 0,                          \
+                  type " needs KIND_ERASABLE, or it would outlive its account");
+/* NOLINTNEXTLINE(misc-redundant-expression): the rows have the constants that are compared */
+EVENT_KIND_TABLE(EVENT_KIND_CHECKS)
+#undef EVENT_KIND_CHECKS
+
 const struct event_kind_row event_kinds[EVENT_KINDS] = {
-#define EVENT_KIND_ROW(name, word, ...) [name] = {.type = SLICE(word), __VA_ARGS__},
+#define EVENT_KIND_ROW(name, type, format, subject, author, body, ...) \
+    [name] = {SLICE(type), format, subject, author, &(body), __VA_ARGS__},
     EVENT_KIND_TABLE(EVENT_KIND_ROW)
 #undef EVENT_KIND_ROW
 };
@@ -142,6 +343,16 @@ bool event_find_kind(struct slice type, enum event_kind *kind)
         if (slice_equal(event_kinds[i].type, type)) return true;
     }
     return false;
+}
+
+bool is_property_kind(enum event_kind kind)
+{
+    const struct body *body = event_kinds[kind].body;
+    if (!is_account_kind(kind) || body->fields->type == BODY_END) return false;
+    FOR_FIELDS(field, body) {
+        if (field->kept.size == 0) return false;
+    }
+    return event_kinds[kind].format < FORMAT_PROPERTIES || body->newest.size != 0;
 }
 
 static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
@@ -158,6 +369,5 @@ enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uin
     if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
     if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
     if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
-    if (is_deletion_kind(kind)) return deletion_check_body(kind, body);
-    return event_kinds[kind].check(body);
+    return event_kinds[kind].body->check(body);
 }

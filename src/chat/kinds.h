@@ -31,19 +31,20 @@
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
  * order and without blanks. NUMBER is that of the settings_shared that it replaces, or 0.
  *
- * To add a kind, append a row to the table, and apply the event to its subject in changes.c,
- * room.c, membership.c, account.c or deletions.c. Every node must know the kind, so it belongs to a
- * data format that has not been released (cluster/formats.h).
+ * "Add a command" in CONTRIBUTING.md says how to add a kind.
  *
  * The leader batches commands by KIND_BATCHED, and the store keeps the states of rooms and accounts
- * by calling this layer. So neither needs code for a kind that changes only such a state. The store
- * does name the kinds that it indexes, looks up or erases: messages, edits, removals, reactions,
- * pins, descriptions, deletions and those of the audit log. The cluster names two kinds, with which
- * it turns the old list of bots into accounts.
+ * by calling this layer. The store names only the kinds that it indexes, looks up or erases:
+ * messages, edits, removals, reactions, pins, descriptions, deletions and those of the audit log.
+ * The cluster names two kinds with which it turns the old list of bots into accounts, and dates
+ * messages_expired differently.
  */
 #pragma once
 #include "base/slice.h"
+#include "chat/data_formats.h"
 #include "chat/rejections.h"
+
+struct body;
 
 enum kind_subject {
     SUBJECT_TALK,    /* a new message */
@@ -59,7 +60,7 @@ enum kind_author { /* see permissions.h */
                    BY_AUTHOR,  /* of the message. An administrator can remove any message */
                    BY_MEMBER,  /* a person, who is in the room unless it is public: room_rules.c */
                    BY_MANAGER, /* such a person who has created the room, or is an administrator */
-                   BY_OWNER,   /* the account itself, or an administrator: account_rules.c */
+                   BY_OWNER,   /* the account itself; account_rules.c has the exceptions */
                    BY_ADMIN,   /* an administrator, or the operator */
                    BY_OPERATOR
 };
@@ -74,98 +75,137 @@ enum kind_flag {
     KIND_IN_ARCHIVE = 1 << 6, /* room_rules.c allows it in an archived room */
     KIND_MEMBERSHIP = 1 << 7, /* changes memberships, which are part of accounts */
     KIND_CREDENTIAL = 1 << 8, /* makes a token, a session or a link */
-    KIND_DELETION = 1 << 9,   /* deletions.h checks, judges and applies it */
+    KIND_DELETION = 1 << 9,   /* deletions.h judges and applies it */
     KIND_CUT = 1 << 10,       /* deletes a room's messages up to some point: deletions.h */
-    KIND_OF_TEAM = 1 << 11    /* holds for everybody, so the operator's account keeps it */
+    KIND_OF_TEAM = 1 << 11,   /* holds for everybody, so the operator's account keeps it */
+    KIND_FOR_OTHERS = 1 << 12 /* with BY_OWNER: an administrator may also send it for a person */
 };
 
-/* name, type, first data format, subject, author, the body's check in kinds.c, flags, and perhaps
- * `member`. Accounts and deletions have no check here, because their modules parse their bodies. */
+/* Which events of a kind the audit log has (projections/audit.c). */
+enum kind_audit {
+    LOGS_NEVER,
+    LOGS_ALWAYS,
+    LOGS_FOR_OTHERS,         /* those that somebody else than the account has sent */
+    LOGS_SIGN_IN,            /* those that the account has sent, under "Sign-ins" */
+    LOGS_MODERATION,         /* those about another's message, unless they are part of a purge */
+    LOGS_INVITATION,         /* those that name an invitation */
+    LOGS_OPERATOR_IN_PRIVATE /* those of the operator in a private room */
+};
+
+/* name, type, first data format, subject, author, the body's declaration in kinds.c, flags, when
+ * the audit log has it, and its words there. They follow the sender's name, and @ is the subject.
+ * A row's place is stored, so add new rows at the end. */
 #define EVENT_KIND_TABLE(X)                                                                        \
-    X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, check_text,                 \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, "text")                       \
-    X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_text,           \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "text")                                       \
-    X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, check_digest,       \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
-    X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, check_reaction,  \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS)                               \
-    X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, check_description,      \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, "description")                                \
-    X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, check_emoji,    \
-      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                             \
-    X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, check_shown, \
-      KIND_ABOUT | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE)                \
-    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)             \
-    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                            \
-      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
-    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)     \
-    X(EVENT_ACCOUNTS_ENABLED, "accounts_enabled", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL, 0)        \
-    X(EVENT_ACCOUNT_ACTIVATED, "account_activated", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)         \
-    X(EVENT_ACCOUNT_ERASED, "account_erased", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)               \
-    X(EVENT_LOGIN_SET, "login_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)             \
-    X(EVENT_NAME_SET, "name_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)               \
-    X(EVENT_ROLE_SET, "role_set", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL, 0)                           \
-    X(EVENT_PASSWORD_SET, "password_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                      \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_IDENTITY_LINKED, "identity_linked", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE) \
-    X(EVENT_SESSION_BEGAN, "session_began", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                    \
-      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
-    X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)             \
-    X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL,                \
-      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
-    X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, NULL,                \
-      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE)                                               \
-    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
-    X(EVENT_ROOM_CREATED, "room_created", 3, SUBJECT_ROOM, BY_MEMBER, check_direct,                \
-      KIND_HARMLESS | KIND_MEMBERSHIP)                                                             \
-    X(EVENT_ROOM_RENAMED, "room_renamed", 3, SUBJECT_ROOM, BY_MANAGER, check_title, KIND_ERASABLE) \
-    X(EVENT_ROOM_ARCHIVED, "room_archived", 3, SUBJECT_ROOM, BY_MANAGER, check_yes_or_no,          \
-      KIND_IN_ARCHIVE)                                                                             \
-    X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, check_yes_or_no, 0) \
-    X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, check_people,           \
-      KIND_HARMLESS | KIND_MEMBERSHIP)                                                             \
-    X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, check_person,         \
-      KIND_IN_ARCHIVE | KIND_MEMBERSHIP)                                                           \
-    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, check_mark,                 \
-      KIND_HARMLESS | KIND_IN_ARCHIVE | KIND_MEMBERSHIP)                                           \
-    X(EVENT_MESSAGES_EXPIRED, "messages_expired", 3, SUBJECT_ROOM, BY_OPERATOR, NULL,              \
-      KIND_DELETION | KIND_CUT | KIND_ABOUT | KIND_PUBLISHED)                                      \
-    X(EVENT_ROOM_RETENTION_SET, "room_retention_set", 3, SUBJECT_ROOM, BY_ADMIN, NULL,             \
-      KIND_DELETION)                                                                               \
-    X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, NULL,                         \
-      KIND_DELETION | KIND_CUT | KIND_PUBLISHED | KIND_MEMBERSHIP)                                 \
-    X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, NULL, KIND_DELETION)        \
-    X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, NULL, KIND_DELETION)            \
-    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, NULL, KIND_DELETION)         \
-    X(EVENT_MESSAGE_PINNED, "message_pinned", 3, SUBJECT_MESSAGE, BY_ANYBODY, check_yes_or_no,     \
-      KIND_PUBLISHED | KIND_HARMLESS)                                                              \
-    X(EVENT_PICTURE_SET, "picture_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)         \
-    X(EVENT_NOTIFICATIONS_SET, "notifications_set", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)         \
-    X(EVENT_PUSH_KEY_MADE, "push_key_made", 3, SUBJECT_ACCOUNT, BY_OPERATOR, NULL,                 \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_PUSH_SUBSCRIBED, "push_subscribed", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL,                \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                       \
-    X(EVENT_THREAD_FOLLOWED, "thread_followed", 4, SUBJECT_MEMBERS, BY_MEMBER, check_yes_or_no,    \
-      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE)                                 \
-    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL, KIND_OF_TEAM)            \
-    X(EVENT_STATUS_SET, "status_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, KIND_ERASABLE)           \
-    X(EVENT_SIGN_IN_RULE_SET, "sign_in_rule_set", 4, SUBJECT_ACCOUNT, BY_ADMIN, NULL,              \
-      KIND_OF_TEAM)                                                                                \
-    X(EVENT_FACTOR_SET, "factor_set", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL,                          \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_FACTOR_ENDED, "factor_ended", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                   \
-    X(EVENT_CODE_USED, "code_used", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)                         \
-    X(EVENT_PROVIDER_ALLOWED, "provider_allowed", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
-    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, NULL, 0)           \
-    X(EVENT_SETTINGS_SHARED, "settings_shared", 4, SUBJECT_CHAT, BY_OPERATOR, check_settings,      \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_SLACK_USER_SET, "slack_user_set", 4, SUBJECT_ACCOUNT, BY_OPERATOR, NULL, 0)            \
-    X(EVENT_CONTACT_SET, "contact_set", 4, SUBJECT_ACCOUNT, BY_OPERATOR, NULL,                     \
-      KIND_SECRET | KIND_ERASABLE)                                                                 \
-    X(EVENT_SLACK_CHANNEL_SET, "slack_channel_set", 4, SUBJECT_ROOM, BY_OPERATOR, check_slack_id,  \
-      KIND_HARMLESS | KIND_IN_ARCHIVE)
+    X(EVENT_MESSAGE_SENT, "message_sent", 1, SUBJECT_TALK, BY_ANYBODY, text_body,                  \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, LOGS_NEVER, "")               \
+    X(EVENT_MESSAGE_EDITED, "message_edited", 2, SUBJECT_MESSAGE, BY_AUTHOR, text_body,            \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, LOGS_NEVER, "")                               \
+    X(EVENT_MESSAGE_REMOVED, "message_removed", 2, SUBJECT_MESSAGE, BY_AUTHOR, digest_body,        \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE, LOGS_MODERATION,            \
+      "removed a message of @ in ")                                                                \
+    X(EVENT_REACTION_CHANGED, "reaction_changed", 2, SUBJECT_MESSAGE, BY_ANYBODY, reaction_body,   \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_HARMLESS, LOGS_NEVER, "")               \
+    X(EVENT_ROOM_DESCRIBED, "room_described", 2, SUBJECT_ROOM, BY_ANYBODY, description_body,       \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED, LOGS_NEVER, "")                               \
+    X(EVENT_REACTION_REMOVED, "reaction_removed", 3, SUBJECT_MESSAGE, BY_OPERATOR, emoji_body,     \
+      KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE, LOGS_NEVER, "")             \
+    X(EVENT_DESCRIPTION_REMOVED, "description_removed", 3, SUBJECT_ROOM, BY_OPERATOR, shown_body,  \
+      KIND_ABOUT | KIND_PUBLISHED | KIND_ERASABLE | KIND_BATCHED | KIND_IN_ARCHIVE, LOGS_NEVER,    \
+      "")                                                                                          \
+    X(EVENT_ACCOUNT_CREATED, "account_created", 3, SUBJECT_ACCOUNT, BY_OWNER, new_bot_body, 0,     \
+      LOGS_ALWAYS, "added @")                                                                      \
+    X(EVENT_TOKEN_SET, "token_set", 3, SUBJECT_ACCOUNT, BY_OWNER, token_body,                      \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_SIGN_IN, "made a token")                 \
+    X(EVENT_ACCOUNT_DEACTIVATED, "account_deactivated", 3, SUBJECT_ACCOUNT, BY_ADMIN, empty_body,  \
+      0, LOGS_ALWAYS, "deactivated @")                                                             \
+    X(EVENT_ACCOUNTS_ENABLED, "accounts_enabled", 3, SUBJECT_ACCOUNT, BY_OPERATOR, empty_body, 0,  \
+      LOGS_ALWAYS, "switched accounts on")                                                         \
+    X(EVENT_ACCOUNT_ACTIVATED, "account_activated", 3, SUBJECT_ACCOUNT, BY_ADMIN, empty_body, 0,   \
+      LOGS_ALWAYS, "activated @")                                                                  \
+    X(EVENT_ACCOUNT_ERASED, "account_erased", 3, SUBJECT_ACCOUNT, BY_ADMIN, empty_body, 0,         \
+      LOGS_ALWAYS, "erased the name of @")                                                         \
+    X(EVENT_LOGIN_SET, "login_set", 3, SUBJECT_ACCOUNT, BY_OWNER, login_body, KIND_ERASABLE,       \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_NAME_SET, "name_set", 3, SUBJECT_ACCOUNT, BY_OWNER, name_body,                         \
+      KIND_ERASABLE | KIND_FOR_OTHERS, LOGS_NEVER, "")                                             \
+    X(EVENT_ROLE_SET, "role_set", 3, SUBJECT_ACCOUNT, BY_ADMIN, role_body, 0, LOGS_ALWAYS,         \
+      "made @ a member")                                                                           \
+    X(EVENT_PASSWORD_SET, "password_set", 3, SUBJECT_ACCOUNT, BY_OWNER, proof_body,                \
+      KIND_SECRET | KIND_ERASABLE, LOGS_SIGN_IN, "chose a password")                               \
+    X(EVENT_IDENTITY_LINKED, "identity_linked", 3, SUBJECT_ACCOUNT, BY_OWNER, proof_body,          \
+      KIND_ERASABLE, LOGS_SIGN_IN, "linked an identity of the provider")                           \
+    X(EVENT_SESSION_BEGAN, "session_began", 3, SUBJECT_ACCOUNT, BY_OWNER, session_body,            \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_SIGN_IN, "signed in")                    \
+    X(EVENT_SESSION_RENEWED, "session_renewed", 3, SUBJECT_ACCOUNT, BY_OWNER, event_body, 0,       \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_INVITATION_MADE, "invitation_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, invitation_body,     \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS, "made an invitation")            \
+    X(EVENT_RESET_LINK_MADE, "reset_link_made", 3, SUBJECT_ACCOUNT, BY_ADMIN, reset_link_body,     \
+      KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS, "made a reset link for @")       \
+    X(EVENT_CREDENTIAL_ENDED, "credential_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, event_body, 0,     \
+      LOGS_INVITATION, "revoked an invitation of @")                                               \
+    X(EVENT_ROOM_CREATED, "room_created", 3, SUBJECT_ROOM, BY_MEMBER, direct_body,                 \
+      KIND_HARMLESS | KIND_MEMBERSHIP, LOGS_NEVER, "")                                             \
+    X(EVENT_ROOM_RENAMED, "room_renamed", 3, SUBJECT_ROOM, BY_MANAGER, title_body, KIND_ERASABLE,  \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_ROOM_ARCHIVED, "room_archived", 3, SUBJECT_ROOM, BY_MANAGER, yes_or_no_body,           \
+      KIND_IN_ARCHIVE, LOGS_NEVER, "")                                                             \
+    X(EVENT_ROOM_DEFAULT_SET, "room_default_set", 3, SUBJECT_ROOM, BY_MANAGER, yes_or_no_body, 0,  \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_MEMBERS_ADDED, "members_added", 3, SUBJECT_MEMBERS, BY_MEMBER, people_body,            \
+      KIND_HARMLESS | KIND_MEMBERSHIP, LOGS_OPERATOR_IN_PRIVATE, "added @ to ")                    \
+    X(EVENT_MEMBER_REMOVED, "member_removed", 3, SUBJECT_MEMBERS, BY_MEMBER, person_body,          \
+      KIND_IN_ARCHIVE | KIND_MEMBERSHIP, LOGS_NEVER, "")                                           \
+    X(EVENT_ROOM_MARKED, "room_marked", 3, SUBJECT_MEMBERS, BY_MEMBER, mark_body,                  \
+      KIND_HARMLESS | KIND_IN_ARCHIVE | KIND_MEMBERSHIP, LOGS_NEVER, "")                           \
+    X(EVENT_MESSAGES_EXPIRED, "messages_expired", 3, SUBJECT_ROOM, BY_OPERATOR, expiry_body,       \
+      KIND_DELETION | KIND_CUT | KIND_ABOUT | KIND_PUBLISHED, LOGS_NEVER, "")                      \
+    X(EVENT_ROOM_RETENTION_SET, "room_retention_set", 3, SUBJECT_ROOM, BY_ADMIN,                   \
+      room_retention_body, KIND_DELETION, LOGS_ALWAYS, "set ")                                     \
+    X(EVENT_ROOM_DELETED, "room_deleted", 3, SUBJECT_ROOM, BY_ADMIN, nothing_body,                 \
+      KIND_DELETION | KIND_CUT | KIND_PUBLISHED | KIND_MEMBERSHIP, LOGS_ALWAYS, "deleted ")        \
+    X(EVENT_RETENTION_SET, "retention_set", 3, SUBJECT_CHAT, BY_ADMIN, retention_body,             \
+      KIND_DELETION, LOGS_ALWAYS, "set the chat to keep messages ")                                \
+    X(EVENT_PURGE_BEGAN, "purge_began", 3, SUBJECT_CHAT, BY_ADMIN, sender_body, KIND_DELETION,     \
+      LOGS_ALWAYS, "deleted all messages of @")                                                    \
+    X(EVENT_PURGE_ENDED, "purge_ended", 3, SUBJECT_CHAT, BY_OPERATOR, purge_body, KIND_DELETION,   \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_MESSAGE_PINNED, "message_pinned", 3, SUBJECT_MESSAGE, BY_ANYBODY, yes_or_no_body,      \
+      KIND_PUBLISHED | KIND_HARMLESS, LOGS_NEVER, "")                                              \
+    X(EVENT_PICTURE_SET, "picture_set", 3, SUBJECT_ACCOUNT, BY_OWNER, picture_body,                \
+      KIND_ERASABLE | KIND_FOR_OTHERS, LOGS_FOR_OTHERS, "removed the picture of @")                \
+    X(EVENT_NOTIFICATIONS_SET, "notifications_set", 3, SUBJECT_ACCOUNT, BY_OWNER, choices_body, 0, \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_PUSH_KEY_MADE, "push_key_made", 3, SUBJECT_ACCOUNT, BY_OPERATOR, push_key_body,        \
+      KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS, "made the key for push notifications")             \
+    X(EVENT_PUSH_SUBSCRIBED, "push_subscribed", 3, SUBJECT_ACCOUNT, BY_OWNER, subscription_body,   \
+      KIND_SECRET | KIND_ERASABLE, LOGS_NEVER, "")                                                 \
+    X(EVENT_PUSH_ENDED, "push_ended", 3, SUBJECT_ACCOUNT, BY_OWNER, event_body, 0, LOGS_NEVER, "") \
+    X(EVENT_THREAD_FOLLOWED, "thread_followed", 4, SUBJECT_MEMBERS, BY_MEMBER, yes_or_no_body,     \
+      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                 \
+    X(EVENT_TEAM_NAMED, "team_named", 4, SUBJECT_ACCOUNT, BY_ADMIN, team_body, KIND_OF_TEAM,       \
+      LOGS_ALWAYS, "changed the team's name")                                                      \
+    X(EVENT_STATUS_SET, "status_set", 4, SUBJECT_ACCOUNT, BY_OWNER, status_body, KIND_ERASABLE,    \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_SIGN_IN_RULE_SET, "sign_in_rule_set", 4, SUBJECT_ACCOUNT, BY_ADMIN, rule_body,         \
+      KIND_OF_TEAM, LOGS_ALWAYS, "set the rule for signing in to ")                                \
+    X(EVENT_FACTOR_SET, "factor_set", 4, SUBJECT_ACCOUNT, BY_OWNER, factor_body,                   \
+      KIND_SECRET | KIND_ERASABLE, LOGS_SIGN_IN, "set up a second factor")                         \
+    X(EVENT_FACTOR_ENDED, "factor_ended", 4, SUBJECT_ACCOUNT, BY_OWNER, empty_body, 0,             \
+      LOGS_ALWAYS, "removed the second factor of @")                                               \
+    X(EVENT_CODE_USED, "code_used", 4, SUBJECT_ACCOUNT, BY_OWNER, code_body, 0, LOGS_NEVER, "")    \
+    X(EVENT_PROVIDER_ALLOWED, "provider_allowed", 4, SUBJECT_ACCOUNT, BY_OWNER, empty_body, 0,     \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, empty_body, 0,     \
+      LOGS_ALWAYS, "lost access through the provider")                                             \
+    X(EVENT_SETTINGS_SHARED, "settings_shared", 4, SUBJECT_CHAT, BY_OPERATOR, settings_body,       \
+      KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS, "changed the shared settings")                     \
+    X(EVENT_SLACK_USER_SET, "slack_user_set", 4, SUBJECT_ACCOUNT, BY_OPERATOR, slack_user_body, 0, \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_CONTACT_SET, "contact_set", 4, SUBJECT_ACCOUNT, BY_OPERATOR, contact_body,             \
+      KIND_SECRET | KIND_ERASABLE, LOGS_NEVER, "")                                                 \
+    X(EVENT_SLACK_CHANNEL_SET, "slack_channel_set", 4, SUBJECT_ROOM, BY_OPERATOR, slack_id_body,   \
+      KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -176,9 +216,10 @@ struct event_kind_row {
     uint32_t format;
     enum kind_subject subject;
     enum kind_author author;
-    enum chat_rejection (*check)(struct slice body); /* use chat_check_body */
+    const struct body *body; /* body.h */
     unsigned flags;
-    const char *member; /* names a body that people type, in API requests; else NULL */
+    enum kind_audit audit;
+    const char *audit_words;
 };
 
 extern const struct event_kind_row event_kinds[EVENT_KINDS];
@@ -235,6 +276,13 @@ static inline bool changes_accounts(enum event_kind kind)
 static inline bool is_credential_kind(enum event_kind kind)
 {
     return kind_has(kind, KIND_CREDENTIAL);
+}
+
+/* May an event of this version lack its body? */
+static inline bool is_erasable_kind(enum event_kind kind, uint32_t version)
+{
+    return kind_has(kind, KIND_ERASABLE) ||
+           (kind == EVENT_NOTIFICATIONS_SET && version >= FORMAT_ERASED_CHOICES);
 }
 
 static inline bool is_secret_kind(enum event_kind kind)

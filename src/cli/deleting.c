@@ -5,7 +5,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
-#include "chat/deletions.h"
+#include "chat/chat.h"
 #include "cli/admin.h"
 
 enum { TEXT_MAX = 4096 };
@@ -86,7 +86,7 @@ static int run_retention(const struct args *args)
     enum event_kind kind = room == NULL ? EVENT_RETENTION_SET : EVENT_ROOM_RETENTION_SET;
     if (is_bad(keep)) return args_error(args, "an argument is empty, too long or not UTF-8");
     if (second_room != NULL) return args_error(args, "unexpected argument '%s'", second_room);
-    if (keep != NULL && deletion_check_body(kind, slice_from(keep)) != CHAT_ACCEPTED) {
+    if (keep != NULL && chat_check_body(kind, slice_from(keep), 0, 0) != CHAT_ACCEPTED) {
         return args_error(args,
                           "'%s': must be like 90d, 12h or 30s, up to 36500d, or forever; with "
                           "--room also default",

@@ -5,23 +5,8 @@
  */
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "chat/body.h"
 #include "import/import.h"
-
-enum reference { /* what a body has of earlier events */
-                 REFERS_TO_NONE,
-                 REFERS_BY_LINKS,
-                 REFERS_BY_NUMBER, /* its first word */
-                 REFERS_BY_SEQ,    /* its first word is the seq of `about` */
-                 REFERS_BY_DIGEST  /* it is the digest of `about` */
-};
-
-/* The kinds about accounts need no row: account_body.number is the only number in their bodies. */
-static const enum reference references[EVENT_KINDS] = {
-    [EVENT_MESSAGE_SENT] = REFERS_BY_LINKS,    [EVENT_MESSAGE_EDITED] = REFERS_BY_LINKS,
-    [EVENT_ROOM_DESCRIBED] = REFERS_BY_LINKS,  [EVENT_MESSAGE_REMOVED] = REFERS_BY_DIGEST,
-    [EVENT_MESSAGES_EXPIRED] = REFERS_BY_SEQ,  [EVENT_PURGE_ENDED] = REFERS_BY_NUMBER,
-    [EVENT_SETTINGS_SHARED] = REFERS_BY_NUMBER};
-static_assert(EVENT_KINDS == 55, "add a row if the new kind's body names an event");
 
 /* ---- links ---- */
 
@@ -79,21 +64,32 @@ void renumber_links(struct import *import, struct slice text, struct buf *out, s
 
 /* ---- events ---- */
 
+/* Adds nothing if the body names no event. */
+static void add_account_body(const struct past *past, const struct event *event, struct buf *out)
+{
+    struct account_body body;
+    bool has_event = false;
+    if (!account_body_read(&body, event->kind, event->body)) return;
+    FOR_FIELDS(field, body_form(event->kind, &body)) {
+        uint64_t number = field->type == BODY_EVENT ? member_number(&body, field->value) : 0;
+        if (number == 0) continue;
+        member_set_number(&body, field->value, past_new_number(past, number));
+        has_event = true;
+    }
+    if (has_event) account_body_add(out, event->kind, &body);
+}
+
 /* Returns false if the body stays as it is. */
 static bool add_body(struct import *import, const struct event *event, struct buf *out,
                      struct buf *mentions)
 {
     const struct past *past = &import->past;
     const struct past_row *about = &past->rows[event->about];
-    enum reference reference = references[event->kind];
+    enum body_reference reference = event_kinds[event->kind].body->reference;
     struct slice word = slice_first(event->body, slice_find(event->body, ' '));
-    struct account_body account;
     uint64_t number = 0;
     if (is_account_kind(event->kind)) {
-        if (!account_body_read(&account, event->kind, event->body) || account.number == 0)
-            return false;
-        account.number = past_new_number(past, account.number);
-        account_body_add(out, event->kind, &account);
+        add_account_body(past, event, out);
     } else if (reference == REFERS_BY_LINKS) {
         if (!slice_contains(event->body, "://")) return false;
         renumber_links(import, event->body, out, mentions);

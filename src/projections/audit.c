@@ -15,28 +15,23 @@ static bool is_purged(const struct projecting *p)
 static bool is_audited_change(const struct projecting *p)
 {
     const struct event *event = p->event;
-    switch ((int)event->kind) {
-    case EVENT_MESSAGE_REMOVED:
+    switch (event_kinds[event->kind].audit) {
+    case LOGS_NEVER:
+    case LOGS_SIGN_IN: break;
+    case LOGS_ALWAYS: return true;
+    case LOGS_FOR_OTHERS: return !sender_id_equal(&event->sender_id, &event->account);
+    case LOGS_MODERATION:
         return !sender_id_equal(&event->sender_id, &p->about->sender_id) && !is_purged(p);
-    case EVENT_MEMBERS_ADDED: /* by the operator, who has a name in events */
+    case LOGS_INVITATION: return p->about->kind == EVENT_INVITATION_MADE;
+    case LOGS_OPERATOR_IN_PRIVATE: /* the operator has a name in events */
         return event->sender.len > 0 && room_is_private(event->room);
-    case EVENT_PICTURE_SET: return !sender_id_equal(&event->sender_id, &event->account);
-    case EVENT_CREDENTIAL_ENDED: return p->about->kind == EVENT_INVITATION_MADE;
-    case EVENT_ACCOUNTS_ENABLED:
-    case EVENT_ACCOUNT_CREATED:
-    case EVENT_PUSH_KEY_MADE:
-    case EVENT_FACTOR_ENDED:
-    case EVENT_SETTINGS_SHARED:
-    case EVENT_PROVIDER_REFUSED: return true;
-    default: return event_kinds[event->kind].author == BY_ADMIN;
     }
+    return false;
 }
 
 static bool is_about_signing_in(const struct event *event)
 {
-    enum event_kind kind = event->kind;
-    return (kind == EVENT_SESSION_BEGAN || kind == EVENT_PASSWORD_SET || kind == EVENT_TOKEN_SET ||
-            kind == EVENT_IDENTITY_LINKED || kind == EVENT_FACTOR_SET) &&
+    return event_kinds[event->kind].audit == LOGS_SIGN_IN &&
            sender_id_equal(&event->sender_id, &event->account);
 }
 

@@ -482,11 +482,8 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
             rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
     }
     accounts_unref(all);
-    const uint64_t erased[] = {erasures.login,  erasures.name,   erasures.picture,
-                               erasures.proof,  erasures.status, erasures.choices,
-                               erasures.factor, erasures.contact};
-    for (size_t i = 0; rv == 0 && i < sizeof erased / sizeof *erased; i++)
-        if (erased[i] != 0) rv = erase(store, txn, erased[i]);
+    for (size_t i = 0; rv == 0 && i < erasures.count; i++)
+        rv = erase(store, txn, erasures.numbers[i]);
     if (erasures.needs_wipe && event->number > rows->last_erasure)
         rows->last_erasure = event->number;
     return rv;

@@ -222,50 +222,19 @@ void list_audit(struct request_context *ctx, enum audit_list list, uint64_t befo
     web_thread_barrier(ctx->thread, on_barrier, reading);
 }
 
-/* The words before and after the subject. A NULL end: the sentence has no subject. */
-static void find_words(const struct audit_entry *entry, bool is_bot, const char *words[2])
+/* The kind's words (chat/kinds.h), unless the subject's role calls for others. */
+static const char *find_words(const struct audit_entry *entry, bool is_bot)
 {
-    static const char *const table[EVENT_KINDS][2] = {
-        [EVENT_ACCOUNTS_ENABLED] = {"switched accounts on", NULL},
-        [EVENT_ACCOUNT_CREATED] = {"added ", ""},
-        [EVENT_ACCOUNT_DEACTIVATED] = {"deactivated ", ""},
-        [EVENT_ACCOUNT_ACTIVATED] = {"activated ", ""},
-        [EVENT_ACCOUNT_ERASED] = {"erased the name of ", ""},
-        [EVENT_PICTURE_SET] = {"removed the picture of ", ""},
-        [EVENT_PUSH_KEY_MADE] = {"made the key for push notifications", NULL},
-        [EVENT_TEAM_NAMED] = {"changed the team's name", NULL},
-        [EVENT_SIGN_IN_RULE_SET] = {"set the rule for signing in to ", NULL},
-        [EVENT_SETTINGS_SHARED] = {"changed the shared settings", NULL},
-        [EVENT_SESSION_BEGAN] = {"signed in", NULL},
-        [EVENT_PASSWORD_SET] = {"chose a password", NULL},
-        [EVENT_IDENTITY_LINKED] = {"linked an identity of the provider", NULL},
-        [EVENT_TOKEN_SET] = {"made a token", NULL},
-        [EVENT_FACTOR_SET] = {"set up a second factor", NULL},
-        [EVENT_FACTOR_ENDED] = {"removed the second factor of ", ""},
-        [EVENT_PROVIDER_REFUSED] = {"lost access through the provider", NULL},
-        [EVENT_MESSAGE_REMOVED] = {"removed a message of ", " in "},
-        [EVENT_MEMBERS_ADDED] = {"added ", " to "},
-        [EVENT_ROOM_DELETED] = {"deleted ", NULL},
-        [EVENT_ROOM_RETENTION_SET] = {"set ", NULL},
-        [EVENT_ROLE_SET] = {"made ", " a member"},
-        [EVENT_INVITATION_MADE] = {"made an invitation", NULL},
-        [EVENT_RESET_LINK_MADE] = {"made a reset link for ", ""},
-        [EVENT_CREDENTIAL_ENDED] = {"revoked an invitation of ", ""},
-        [EVENT_RETENTION_SET] = {"set the chat to keep messages ", NULL},
-        [EVENT_PURGE_BEGAN] = {"deleted all messages of ", ""}};
-    bool is_admin = entry->role == ROLE_ADMIN, is_new = entry->kind == EVENT_ACCOUNT_CREATED;
-    words[0] = table[entry->kind][0];
-    words[1] = table[entry->kind][1];
-    if (is_admin && entry->kind == EVENT_ROLE_SET) words[1] = " an administrator";
-    if (is_admin && entry->kind == EVENT_INVITATION_MADE)
-        words[0] = "made an invitation for an administrator";
-    if (is_admin && is_new) words[1] = " as an administrator";
-    if (is_bot && is_account_kind(entry->kind))
-        words[0] = is_new ? "added the bot " : "removed the bot ";
-    if (is_new && sender_id_equal(&entry->by, &entry->account)) {
-        words[0] = is_admin ? "joined as an administrator" : "joined";
-        words[1] = NULL;
-    }
+    enum event_kind kind = entry->kind;
+    bool is_admin = entry->role == ROLE_ADMIN, is_new = kind == EVENT_ACCOUNT_CREATED;
+    if (is_new && sender_id_equal(&entry->by, &entry->account))
+        return is_admin ? "joined as an administrator" : "joined";
+    if (is_bot && is_new) return "added the bot @";
+    if (is_bot && kind == EVENT_ACCOUNT_DEACTIVATED) return "removed the bot @";
+    if (is_admin && is_new) return "added @ as an administrator";
+    if (is_admin && kind == EVENT_ROLE_SET) return "made @ an administrator";
+    if (is_admin && kind == EVENT_INVITATION_MADE) return "made an invitation for an administrator";
+    return event_kinds[kind].audit_words;
 }
 
 /* Administrators may not know the titles of private rooms. */
@@ -296,14 +265,14 @@ void list_add_sentence(struct buf *out, const struct accounts *accounts,
                        const struct audit_entry *entry)
 {
     const struct account *account = accounts_find(accounts, &entry->account);
-    const char *words[2];
-    find_words(entry, account != NULL && account->role == ROLE_BOT, words);
+    struct slice words = slice_from(find_words(entry, account_is_bot(account)));
+    bool has_subject = slice_contains(words, "@");
     buf_add(out, list_login(accounts, &entry->by));
     buf_add_char(out, ' ');
-    buf_add(out, slice_from(words[0]));
-    if (words[1] != NULL)
+    buf_add(out, slice_cut(&words, '@'));
+    if (has_subject)
         buf_add(out, account == NULL ? slice_of("a sender without an account")
                                      : list_login(accounts, &entry->account));
-    buf_add(out, slice_from(words[1]));
+    buf_add(out, words);
     add_details(out, entry);
 }
