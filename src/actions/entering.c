@@ -283,7 +283,7 @@ static bool plan_returning(struct task *task, const struct account *account)
     act_as(task, &account->id);
     bool is_out = has_lost_cover(task, account);
     if (is_out && account->credentials_count > 0 && !task->outsider.person.is_incomplete &&
-        task->tables.format >= 4) {
+        task->tables.format >= FORMAT_PROVIDER_DECIDES) {
         task_add(task, EVENT_PROVIDER_REFUSED);
         return false;
     }
@@ -403,8 +403,8 @@ static void plan_let_in(struct task *task)
         is_planned = returns ? plan_returning(task, known) : plan_newcomer(task);
     }
     if (!is_planned) return;
-    if (outsider->person.has_rules && outsider->person.is_allowed && task->tables.format >= 4 &&
-        !(returns && known->is_covered))
+    if (outsider->person.has_rules && outsider->person.is_allowed &&
+        task->tables.format >= FORMAT_PROVIDER_DECIDES && !(returns && known->is_covered))
         task_add(task, EVENT_PROVIDER_ALLOWED);
     if (returns && session != NULL)
         task_add(task, EVENT_SESSION_RENEWED)->body.number = session->number;

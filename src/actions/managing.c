@@ -213,7 +213,8 @@ static void plan_add_bot(struct task *task)
     buf_add(&task->token, slice_from(token));
     struct credential *credential = &task_add(task, EVENT_TOKEN_SET)->body.credential;
     bot_token_digest(credential->digest, slice_from(token));
-    if (task->tables.format >= 4) credential->scope = may_read ? SCOPE_READ : SCOPE_WRITE;
+    if (task->tables.format >= FORMAT_BOT_TALK)
+        credential->scope = may_read ? SCOPE_READ : SCOPE_WRITE;
     crypto_forget(token, sizeof token);
 }
 

@@ -263,7 +263,7 @@ static bool check_direct(struct task *task, struct id_list *people)
     for (size_t i = 0; i < people->count; i++) {
         const struct account *account = accounts_find(task->tables.accounts, &people->ids[i]);
         if (!account_is_bot(account)) continue;
-        if (task->tables.format < 4) return task_reject(task, CHAT_NOT_YET);
+        if (task->tables.format < FORMAT_BOT_TALK) return task_reject(task, CHAT_NOT_YET);
         if (account->credentials_count == 0)
             return task_fail(task, 422, "inactive_account", "members",
                              "This bot has no token. An administrator must add it again.");
@@ -381,7 +381,7 @@ static void plan_add_successor(struct task *task)
         buf_printf(&keys, " %.*s", (int)card->key.len, card->key.at);
         count++;
     }
-    if (task->tables.format < 4) {
+    if (task->tables.format < FORMAT_SUCCESSORS) {
         task_reject(task, CHAT_NOT_YET);
     } else if (account == NULL) {
         task_reject(task, CHAT_NO_ACCOUNT);

@@ -150,7 +150,7 @@ static void add_credential(struct account *account, const struct event *event,
     credential.number = event->number;
     credential.made_ms = event->at_ms;
     if (credential.kind == CREDENTIAL_TOKEN) credential.ends_ms = AT_MS_MAX;
-    bool lasts = credential.way == WAY_PASSWORD || event->version >= 4;
+    bool lasts = credential.way == WAY_PASSWORD || event->version >= FORMAT_PROVIDER_DECIDES;
     if (credential.kind == CREDENTIAL_SESSION)
         credential.ends_ms = event->at_ms + (lasts ? SESSION_MS : SESSION_EXTERNAL_MS);
     account->credentials[account->credentials_count++] = credential;

@@ -87,7 +87,7 @@ static enum chat_rejection judge_new_bot(const struct judging *judging)
     if (bot != NULL && bot->role != ROLE_BOT) return CHAT_BOT_EXISTS;
     /* A bot from an import has no token, and gets one by being added again. */
     if (bot != NULL && bot->is_active) return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
-    size_t most = judging->command->format >= 4 ? BOTS_ACTIVE_MAX : BOTS_MAX;
+    size_t most = judging->command->format >= FORMAT_HIGHER_LIMITS ? BOTS_ACTIVE_MAX : BOTS_MAX;
     return unless(accounts_count_bots(judging->accounts) < most, CHAT_BOTS_FULL);
 }
 
@@ -234,7 +234,8 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_SESSION_RENEWED:
         if (session == NULL || session->way == WAY_PASSWORD)
             return unless(session != NULL, CHAT_NO_CREDENTIAL);
-        return unless(judging->is_own && judging->command->format >= 4, CHAT_NO_CREDENTIAL);
+        return unless(judging->is_own && judging->command->format >= FORMAT_PROVIDER_DECIDES,
+                      CHAT_NO_CREDENTIAL);
     default: return judge_property(judging);
     }
 }

@@ -136,7 +136,7 @@ const struct reaction *changes_find_reaction(const struct changes *changes, stru
 
 static uint32_t people_max(uint32_t format)
 {
-    return format >= 4 ? REACTION_PEOPLE_MAX : REACTION_PEOPLE_MAX_V3;
+    return format >= FORMAT_HIGHER_LIMITS ? REACTION_PEOPLE_MAX : REACTION_PEOPLE_MAX_V3;
 }
 
 /* The number of reactions that the message can take, counting this one. */
@@ -145,7 +145,8 @@ static uint32_t reactions_left(const struct changes *changes, const struct comma
     uint32_t kinds_left = REACTIONS_MAX - (uint32_t)changes->reactions_count;
     struct slice emoji = slice_skip(command->text, 1);
     const struct reaction *reaction = changes_find_reaction(changes, emoji);
-    if (reaction == NULL || (command->format < 3 && !slice_equal(reaction->emoji, emoji)))
+    if (reaction == NULL ||
+        (command->format < FORMAT_ALIKE_REACTIONS && !slice_equal(reaction->emoji, emoji)))
         return kinds_left;
     /* The store may be in a newer format than the caller knows. */
     uint32_t most = reaction->people > REACTION_PEOPLE_MAX_V3 ? REACTION_PEOPLE_MAX
@@ -194,7 +195,7 @@ static struct slice emoji_of(const struct changes *changes, const struct event *
     if (event->kind == EVENT_REACTION_REMOVED) return event->body;
     struct slice emoji = slice_skip(event->body, 1);
     const struct reaction *alike =
-        event->version >= 3 ? changes_find_reaction(changes, emoji) : NULL;
+        event->version >= FORMAT_ALIKE_REACTIONS ? changes_find_reaction(changes, emoji) : NULL;
     return alike == NULL ? emoji : alike->emoji;
 }
 

@@ -472,7 +472,8 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
         .at_ms = time_of(chat, command),
         .previous_at_ms = room->last_at_ms,
     };
-    event->version = command->format == 3 && !may_be_v3(event) ? 2 : command->format;
+    event->version = command->format == FORMAT_NAMED_VERSION && !may_be_v3(event) ? FORMAT_SALTED
+                                                                                  : command->format;
     if (is_message(event)) event->run = run_of(room, event);
     event_digest(&event->digest, &chat->digest, event);
     take_up(chat, event);
@@ -487,9 +488,10 @@ enum chat_outcome chat_apply(struct chat *chat, const struct command *command, u
     if (command->at_ms < 0 || command->at_ms > AT_MS_MAX) return CHAT_INVALID;
     /* Events without a salt are of version 1, which has only messages. */
     if (!command->salt.is_set && !command_is_plain(command)) return CHAT_INVALID;
-    if (command_format(command) >= 3 && command->format < command_format(command))
+    if (command_format(command) >= FORMAT_NAMED_VERSION &&
+        command->format < command_format(command))
         return CHAT_INVALID;
-    if (command->format < 3 && room_is_private(command->room)) return CHAT_INVALID;
+    if (command->format < FORMAT_ACCOUNTS && room_is_private(command->room)) return CHAT_INVALID;
 
     uint64_t content = command_content(command);
     const struct known_command *known = dedup_find(&chat->window, &command->id);

@@ -5,14 +5,28 @@
 
 enum {
     /* release 0.2.0 */
-    FORMAT_BOTS = 2,   /* tokens for bots */
-    FORMAT_SALTED = 2, /* events have a salt */
+    FORMAT_BOTS = 2,    /* tokens for bots */
+    FORMAT_SALTED = 2,  /* events have a salt */
+    FORMAT_CHANGES = 2, /* edits, removals, reactions, replies and descriptions */
+    FORMAT_OWN_IDS = 2, /* an id that was made from a text may be a sender's own (ids.h) */
 
     /* release 0.3.0 */
     FORMAT_ACCOUNTS = 3, /* accounts, private rooms, and cursors in the log */
+    FORMAT_FILES = 3,
+    FORMAT_THREADS = 3,
+    FORMAT_NAMED_VERSION = 3,       /* an event with newer rules names its version (may_be_v3) */
+    FORMAT_ERASED_DESCRIPTIONS = 3, /* replaced descriptions are erased */
+    FORMAT_ALIKE_REACTIONS = 3,     /* two spellings of an emoji are one reaction */
 
     /* release 0.4.0 */
-    FORMAT_ERASED_CHOICES = 4, /* replaced choices about notifications are erased */
+    FORMAT_MENTIONS = 4,         /* a message stores whom it mentions */
+    FORMAT_IMPORTED = 4,         /* events from Slack, and their custom reactions */
+    FORMAT_BOT_TALK = 4,         /* direct conversations with bots; the scope of a bot's token */
+    FORMAT_PROVIDER_DECIDES = 4, /* a provider renews or refuses sessions */
+    FORMAT_SUCCESSORS = 4,       /* the operator can add somebody to a deserted private room */
+    FORMAT_ROOM_NOTES = 4,       /* a room's state says who added whom */
+    FORMAT_HIGHER_LIMITS = 4,    /* of bots, rooms and reactions */
+    FORMAT_ERASED_CHOICES = 4,   /* replaced choices about notifications are erased */
 
     /* not released */
     FORMAT_PROPERTIES = 5, /* a stored account has a list of properties (account_codec.c) */

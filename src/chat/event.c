@@ -159,7 +159,7 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
     if (!text_valid(event->body)) fail(cursor, "body");
     if (version >= EVENT_V3 && has_key(cursor, "files"))
         event->files = take_files(cursor, take_key(cursor, "files"));
-    if (version < 4 || !has_key(cursor, "mentions")) return;
+    if (version < FORMAT_MENTIONS || !has_key(cursor, "mentions")) return;
     event->mentions = take_list(cursor, take_key(cursor, "mentions"));
     if (!mentions_are_lawful(event->mentions, event->kind, event->body)) fail(cursor, "mentions");
 }

@@ -153,8 +153,8 @@ static inline bool may_be_v3(const struct event *event)
 /* Can an event of its kind and content have its version? */
 static inline bool is_version_lawful(const struct event *event)
 {
-    if (event->is_imported && (event->version < 4 || event->index != 0)) return false;
-    if (event->version == 3) return may_be_v3(event);
+    if (event->is_imported && (event->version < FORMAT_IMPORTED || event->index != 0)) return false;
+    if (event->version == FORMAT_NAMED_VERSION) return may_be_v3(event);
     return event->version <= DATA_FORMAT_NEWEST;
 }
 

@@ -104,7 +104,7 @@ void event_json_add_line(struct buf *out, const struct event *event,
     add_mentions(out, event->mentions, accounts);
     if (accounts == NULL && event->mentions.len > 0)
         json_add_hex(out, "mention_list", event->mentions.at, event->mentions.len);
-    if (event->version >= 3) json_add_u64(out, "v", event->version);
+    if (event->version >= FORMAT_NAMED_VERSION) json_add_u64(out, "v", event->version);
     if (!has_body) {
         struct digest hash;
         event_body_hash(&hash, event);
@@ -180,7 +180,8 @@ static bool take_version(const struct json *json, struct event *event)
     event->is_imported = json_flag(json, "imported");
     if (json_get(json, "v") == NULL)
         return event->thread == 0 && event->files.len == 0 && !event->is_imported;
-    if (!take_number(json, "v", &version) || version < 3 || version > UINT32_MAX) return false;
+    if (!take_number(json, "v", &version) || version < FORMAT_NAMED_VERSION || version > UINT32_MAX)
+        return false;
     event->version = (uint32_t)version;
     bool has_salt = event->is_erased ? !event->is_plain : event->salt.is_set;
     return has_salt && is_version_lawful(event);
@@ -191,7 +192,8 @@ static bool take_mentions(const struct json *json, struct event *event, struct b
 {
     struct slice hex;
     if (json_get(json, "mention_list") == NULL) return true;
-    if (!take_text(json, "mention_list", &hex) || hex.len < 2 || event->version < 4) return false;
+    if (!take_text(json, "mention_list", &hex) || hex.len < 2 || event->version < FORMAT_MENTIONS)
+        return false;
     char *list = buf_extend(lists, hex.len / 2);
     if (list == NULL || !slice_to_bytes(hex, list, hex.len / 2)) return false;
     event->files.at = lists->at; /* it may have moved */

@@ -117,7 +117,7 @@ bool room_state_note(const struct room_state *state, size_t place, struct room_n
 static bool makes_note(struct id_list *people, const struct event *event)
 {
     bool is_removal = event->kind == EVENT_MEMBER_REMOVED;
-    if (event->version < 4 || event->is_imported ||
+    if (event->version < FORMAT_ROOM_NOTES || event->is_imported ||
         (!is_removal && event->kind != EVENT_MEMBERS_ADDED) || !id_list_read(people, event->body))
         return false;
     if (is_removal && room_is_private(event->room)) return people->count > 0;
@@ -295,11 +295,12 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     if (state.is_archived) state.is_default = false;
     if (ends_description(&state, event)) {
         bool is_new = event->kind == EVENT_ROOM_DESCRIBED;
-        if (event->version >= 3 && state.description.len > 0)
+        if (event->version >= FORMAT_ERASED_DESCRIPTIONS && state.description.len > 0)
             *replaced =
                 state.description_number != 0 ? state.description_number : ROOM_LAST_DESCRIPTION;
         state.description = is_new ? event->body : slice_make(NULL, 0);
-        state.description_number = is_new && event->version >= 3 ? event->number : 0;
+        state.description_number =
+            is_new && event->version >= FORMAT_ERASED_DESCRIPTIONS ? event->number : 0;
     }
     apply_deletion(&state, event);
     state.pins = pins_after(pins, &state, event);

@@ -88,7 +88,7 @@ static bool room_fits_cluster(const struct chat *chat, uint32_t format, bool is_
     const struct room_card *card;
     size_t count = 0;
     if (chat->rooms_count < ROOMS_CREATED_MAX) return true;
-    if (format < 4) return false;
+    if (format < FORMAT_HIGHER_LIMITS) return false;
     if (is_direct) return true;
     for (size_t place = 0; (card = catalog_next(chat->catalog, &place)) != NULL;)
         count += !card->state.is_archived && !card_is_direct(card);
@@ -102,7 +102,8 @@ bool room_fits_account(const struct catalog *catalog, const struct account *acco
     for (size_t i = 0; i < account->memberships_count; i++)
         count += ((account->memberships[i].flags & MEMBERSHIP_DIRECT) != 0) == is_direct;
     if (is_direct) return count < JOINED_DIRECT_MAX;
-    if (format < 4 || count >= JOINED_WITH_ARCHIVED_MAX) return count < JOINED_ROOMS_MAX;
+    if (format < FORMAT_HIGHER_LIMITS || count >= JOINED_WITH_ARCHIVED_MAX)
+        return count < JOINED_ROOMS_MAX;
     for (size_t i = 0; i < account->memberships_count && count >= JOINED_ROOMS_MAX; i++) {
         const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
         count -= card != NULL && card->state.is_archived;
@@ -120,7 +121,7 @@ static enum chat_rejection judge_joiner(const struct judging *judging,
         return CHAT_NO_ACCOUNT;
     /* A bot without a token would lose the conversation when it gets one. */
     if (is_direct && account_is_bot(account) &&
-        (judging->command->format < 4 || account->credentials_count == 0))
+        (judging->command->format < FORMAT_BOT_TALK || account->credentials_count == 0))
         return CHAT_NO_ACCOUNT;
     return unless(
         account_membership(account, room) != NULL ||
@@ -239,7 +240,7 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
     if (card == NULL) return judge_missing(&judging);
     /* The first node did not know this alias yet. It will when the client tries again. */
     if (!slice_equal(card->key, command->room)) return CHAT_BUSY;
-    if (kind == EVENT_MEMBERS_ADDED && command->format >= 4 &&
+    if (kind == EVENT_MEMBERS_ADDED && command->format >= FORMAT_SUCCESSORS &&
         judging.sender->role == ROLE_OPERATOR && room_is_deserted(chat->accounts, card))
         return judge_management(&judging);
     if (room_is_private(card->key) && account_membership(judging.sender, &card->id) == NULL &&

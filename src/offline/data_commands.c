@@ -129,7 +129,7 @@ void data_tell_format(const struct cli *cli, uint32_t file_format)
             "The file has data format %u. The new cluster uses format %d, which older releases "
             "cannot read.\nTo keep format %u, run this command with the older release.\n",
             (unsigned)file_format, DATA_FORMAT_NEWEST, (unsigned)file_format);
-    if (file_format == 2) /* format 1 has no bots */
+    if (file_format == FORMAT_BOTS) /* format 1 has no bots */
         fprintf(cli->out,
                 "A file of this format has no tokens. Add each bot again: livetea bots add NAME\n");
 }

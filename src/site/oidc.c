@@ -277,7 +277,8 @@ static void on_begun(void *owner)
     if (!has_worked(trip)) return;
     const struct report *report = trip->page->ctx->thread->report;
     add_cookie(trip, trip->name);
-    if (report != NULL && report->cluster.format < 4) add_cookie(trip, shared_name);
+    if (report != NULL && report->cluster.format < FORMAT_PROVIDER_DECIDES)
+        add_cookie(trip, shared_name);
     form_page_redirect(trip->page, buf_slice(&trip->url));
     trip_free(trip);
 }

@@ -13,7 +13,7 @@ static bool is_stray_custom(const struct changes *changes, const struct command 
     struct slice emoji = slice_skip(command->text, 1);
     return command->kind == EVENT_REACTION_CHANGED && reaction_is_custom(emoji) &&
            changes_find_reaction(changes, emoji) == NULL &&
-           (command->format < 4 || command->text.at[0] == '+');
+           (command->format < FORMAT_IMPORTED || command->text.at[0] == '+');
 }
 
 static enum chat_rejection judge(const struct principal *principal, const struct event *message,

@@ -223,7 +223,7 @@ static int find_or_rename(struct command_msg *msg, const struct event_meta *meta
     if (rv == ERR_NOT_FOUND && find_before(reader, command, event)) return 0;
     if (rv == ERR_NOT_FOUND && meta->number < msg->applied && find_other_sender(&other, command))
         return ERR_BUSY;
-    if (rv != 0 && !has_format(thread, 2)) return 0;
+    if (rv != 0 && !has_format(thread, FORMAT_OWN_IDS)) return 0;
     if (rv == 0) *event = own_event;
     command->id = own;
     command->id_is_text = false;
@@ -245,7 +245,8 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
     struct command *command = &msg->request.command;
     if (command_is_plain(command)) return 0;
     int rv = 0;
-    if (newest_named(command) != 0 && !is_cut_kind(command->kind) && has_format(msg->thread, 2)) {
+    if (newest_named(command) != 0 && !is_cut_kind(command->kind) &&
+        has_format(msg->thread, FORMAT_CHANGES)) {
         if (newest_named(command) > meta->number && !msg->has_all) return ERR_BUSY;
         command->format = msg->thread->report->cluster.format;
         rv =
@@ -256,7 +257,8 @@ static int check_about(struct command_msg *msg, const struct event_meta *meta,
             about_is_premature(msg->thread->reader, command, *rejection))
             return ERR_BUSY;
     }
-    if (has_format(msg->thread, 2) && has_format(msg->thread, command_format(command))) return rv;
+    if (has_format(msg->thread, FORMAT_CHANGES) && has_format(msg->thread, command_format(command)))
+        return rv;
     if (command->kind == EVENT_ACCOUNTS_ENABLED && msg->applied == 0 &&
         clock_ms() + RETRY_MAX_MS < msg->deadline_ms + FORMAT_MAX_MS)
         return ERR_BUSY;
@@ -383,8 +385,8 @@ static void find_mentions(const struct web_thread *thread, struct command_msg *m
     struct wording edited = {.number = 0};
     struct event message;
     struct changes changes;
-    if (msg->mentions != NULL || !has_format(thread, 4) || !accounts_enabled(thread->accounts) ||
-        !command_may_mention(command))
+    if (msg->mentions != NULL || !has_format(thread, FORMAT_MENTIONS) ||
+        !accounts_enabled(thread->accounts) || !command_may_mention(command))
         return;
     if (command->kind == EVENT_MESSAGE_EDITED && event_reader_begin(thread->reader, NULL) == 0 &&
         event_reader_message(thread->reader, command->about, &message, NULL) == 0 &&

@@ -43,7 +43,7 @@ bool upload_is_allowed(const struct web_thread *thread, uint64_t size, struct ou
     if (thread->overview == NULL || thread->overview->door != OVERVIEW_OPEN) {
         *refusal = outcome_failed(
             503, "catching_up", "This node is catching up. Try another one, or again in a moment.");
-    } else if (thread->report->cluster.format < 3) {
+    } else if (thread->report->cluster.format < FORMAT_FILES) {
         *refusal = outcome_rejected(CHAT_NOT_YET);
     } else if (max == 0) {
         *refusal = outcome_failed(413, "file_too_large", "This chat takes no files.");
