@@ -31,5 +31,5 @@ enum {
     /* not released */
     FORMAT_PROPERTIES = 5, /* a stored account has a list of properties (account_codec.c) */
 
-    DATA_FORMAT_NEWEST = 4
+    DATA_FORMAT_NEWEST = 5
 };
