@@ -41,8 +41,12 @@ add_library(livetea_cli_run STATIC cli_run.c)
 target_link_libraries(livetea_cli_run PUBLIC livetea_fake_node livetea_cli PkgConfig::CMOCKA)
 target_link_libraries(livetea_cli_run PRIVATE livetea_compiler)
 
+add_library(livetea_declared STATIC declared.c)
+target_link_libraries(livetea_declared PUBLIC livetea_chat PRIVATE livetea_compiler)
+target_include_directories(livetea_declared PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
+
 add_library(livetea_store_fixture STATIC account_fixture.c store_fixture.c)
-target_link_libraries(livetea_store_fixture PUBLIC livetea_store PkgConfig::CMOCKA)
+target_link_libraries(livetea_store_fixture PUBLIC livetea_store livetea_declared PkgConfig::CMOCKA)
 target_link_libraries(livetea_store_fixture PRIVATE livetea_compiler)
 
 add_library(livetea_damaged_store STATIC damaged_store.c)
