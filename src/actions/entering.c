@@ -282,7 +282,9 @@ static bool plan_returning(struct task *task, const struct account *account)
         return refuse(task, "Your account has a sign-in of its own. Please use that.");
     act_as(task, &account->id);
     bool is_out = has_lost_cover(task, account);
-    if (is_out && account->credentials_count > 0 && !task->outsider.person.is_incomplete &&
+    bool is_news = account->credentials_count > 0 ||
+                   (task->tables.format >= FORMAT_REFUSALS && account->refusal_number == 0);
+    if (is_out && is_news && !task->outsider.person.is_incomplete &&
         task->tables.format >= FORMAT_PROVIDER_DECIDES) {
         task_add(task, EVENT_PROVIDER_REFUSED);
         return false;

@@ -110,6 +110,21 @@ static uint64_t invitation_to_evict(const struct account *account, int64_t now_m
     return count < INVITATIONS_MAX ? 0 : used_up;
 }
 
+/* Returns the number of an expired credential whose place the event needs, or 0. */
+static uint64_t expired_to_evict(const struct account *account, const struct event *event,
+                                 enum credential_kind kind)
+{
+    const struct credential *oldest = NULL;
+    size_t count = 0, most = kind == CREDENTIAL_SESSION ? SESSIONS_MAX : INVITATIONS_MAX;
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        const struct credential *credential = &account->credentials[i];
+        if (credential->kind != kind) continue;
+        count++;
+        if (oldest == NULL || credential->ends_ms < oldest->ends_ms) oldest = credential;
+    }
+    return count >= most && oldest != NULL && oldest->ends_ms <= event->at_ms ? oldest->number : 0;
+}
+
 static void change_credential(struct credential *credential, const struct event *event,
                               const struct account_body *body)
 {
@@ -133,12 +148,15 @@ static void keep_credentials(struct account *after, const struct account *before
     if (event->kind == EVENT_SESSION_BEGAN)
         number = session_to_evict(before, body->credential.client, event->at_ms);
     if (event->kind == EVENT_INVITATION_MADE) number = invitation_to_evict(before, event->at_ms);
+    bool keeps_expired = event->version >= FORMAT_KEPT_CREDENTIALS;
+    if (keeps_expired && number == 0 && is_credential_kind(event->kind))
+        number = expired_to_evict(before, event, event_kinds[event->kind].body->makes);
     after->credentials_count = 0;
     for (size_t i = 0; i < before->credentials_count; i++) {
         struct credential credential = before->credentials[i];
         if ((ended & 1u << credential.kind) != 0 || credential.number == number) continue;
         change_credential(&credential, event, body);
-        if (credential.ends_ms > event->at_ms)
+        if (keeps_expired || credential.ends_ms > event->at_ms)
             after->credentials[after->credentials_count++] = credential;
     }
 }
@@ -149,6 +167,8 @@ static void add_credential(struct account *account, const struct event *event,
     if (event->is_erased) return;
     credential.number = event->number;
     credential.made_ms = event->at_ms;
+    credential.sees_refusals =
+        credential.kind == CREDENTIAL_RESET_LINK && event->version >= FORMAT_REFUSALS;
     if (credential.kind == CREDENTIAL_TOKEN) credential.ends_ms = AT_MS_MAX;
     bool lasts = credential.way == WAY_PASSWORD || event->version >= FORMAT_PROVIDER_DECIDES;
     if (credential.kind == CREDENTIAL_SESSION)
@@ -266,13 +286,19 @@ static void change(struct account *account, const struct event *event,
     case EVENT_FACTOR_ENDED: set_factor(account, 0, body, erasures); break;
     case EVENT_CODE_USED: account->code_step = body->step; break;
     case EVENT_PROVIDER_ALLOWED: account->is_covered = true; break;
+    case EVENT_PROVIDER_REFUSED:
+        if (event->version >= FORMAT_REFUSALS) account->refusal_number = event->number;
+        break;
     case EVENT_SESSION_RENEWED: /* a provider or a proxy has named the person again */
         if (!account_has_password(account)) account->signed_in_ms = event->at_ms;
         break;
     case EVENT_ACCOUNT_DEACTIVATED: account->is_active = false; break;
     case EVENT_ACCOUNT_ACTIVATED: account->is_active = true; break;
     case EVENT_ACCOUNT_ERASED: erase(account, erasures); break;
-    case EVENT_SESSION_BEGAN: account->signed_in_ms = event->at_ms; break;
+    case EVENT_SESSION_BEGAN:
+        account->signed_in_ms = event->at_ms;
+        account->refusal_number = 0;
+        break;
     case EVENT_RESET_LINK_MADE: lock(account, event); break;
     case EVENT_NOTIFICATIONS_SET:
         if (is_erasable(event)) replace(account, event->kind, event->number, erasures);
@@ -284,7 +310,6 @@ static void change(struct account *account, const struct event *event,
     case EVENT_TOKEN_SET:
     case EVENT_INVITATION_MADE:
     case EVENT_CREDENTIAL_ENDED:
-    case EVENT_PROVIDER_REFUSED:
     case EVENT_PUSH_SUBSCRIBED:
     case EVENT_PUSH_ENDED: break; /* these change only credentials */
     default: assert(is_property_kind(event->kind)); set_property(account, event, body, erasures);

@@ -35,6 +35,8 @@
  *                         later import does not bring the person back
  *   contact_set           "EMAIL FULL_NAME"; either may be empty. Only the operator may see them
  *
+ * Those are the released kinds. kinds.c declares the bodies of all.
+ *
  * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
  * hex. PROOF is the number of the password, identity or reset link that the node has checked. For
  * a session of somebody with a second factor, it is that of a later event that had a code. STEP is
@@ -111,6 +113,7 @@ struct credential {
     uint64_t subscription;       /* of a session: the number of its push_subscribed, or 0 */
     enum role role;              /* that an invitation gives */
     uint32_t uses_left;          /* of an invitation */
+    bool sees_refusals;          /* of a reset link: it was made from FORMAT_REFUSALS on */
 };
 
 struct account {
@@ -120,8 +123,9 @@ struct account {
     bool is_admitted; /* a provider or a proxy let the person in, without an invitation */
     bool is_covered;  /* accounts.oidc_allow has covered this identity, however the person joined */
     int64_t created_ms;
-    int64_t signed_in_ms; /* when the last session began; 0 = never */
-    uint64_t invitation;  /* number of the invitation that created it, or 0 */
+    int64_t signed_in_ms;    /* when the last session began; 0 = never */
+    uint64_t invitation;     /* number of the invitation that created it, or 0 */
+    uint64_t refusal_number; /* of a provider_refused since the last sign-in, or 0 */
 
     /* The numbers of the events that set the following texts; 0 = none. */
     uint64_t login_number, name_number, proof_number;
@@ -158,6 +162,7 @@ struct account {
     enum sign_in_rule rule;        /* only the operator */
     uint64_t rule_number;          /* of the sign_in_rule_set, or 0 */
 
+    /* Add new members above this line. Each must be named by a declaration in kinds.c. */
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;
 

@@ -68,6 +68,8 @@ static void walk_credential(struct codec *codec, struct credential *credential)
     credential->ends_ms = moment(codec, credential->ends_ms);
     if (credential->kind == CREDENTIAL_TOKEN)
         credential->scope = choice(codec, credential->scope, SCOPES);
+    else if (credential->kind == CREDENTIAL_RESET_LINK)
+        credential->sees_refusals = choice(codec, credential->sees_refusals, 2);
     else
         credential->way = choice(codec, credential->way, WAYS);
     bytes(codec, credential->client, sizeof credential->client);
@@ -165,9 +167,11 @@ static void walk_account(struct codec *codec, struct account *account)
     account->memberships_count = (size_t)number(codec, account->memberships_count, 4);
 }
 
+/* The list also has kinds that keep only their newest number. */
 static bool is_listed(enum event_kind kind)
 {
-    return event_kinds[kind].format >= FORMAT_PROPERTIES && is_property_kind(kind);
+    bool is_new = event_kinds[kind].format >= FORMAT_PROPERTIES || kind == EVENT_PROVIDER_REFUSED;
+    return is_new && event_kinds[kind].body->newest.size != 0;
 }
 
 static void walk_property(struct codec *codec, struct account *account, const struct body *body)
@@ -176,6 +180,7 @@ static void walk_property(struct codec *codec, struct account *account, const st
     member_set_number(account, body->newest, newest);
     codec->in.failed |= newest == 0;
     FOR_FIELDS(field, body) {
+        if (field->kept.size == 0) continue;
         bool is_number = body_field_is_number(field);
         uint64_t value = is_number ? number(codec, member_number(account, field->kept), 8)
                                    : number(codec, member_text(account, field->kept).len, 2);

@@ -257,6 +257,17 @@ static enum chat_rejection judge_push_key(const struct judging *judging)
     return unless(!judging->account->has_push_key, CHAT_PUSH_KEY_EXISTS);
 }
 
+static enum chat_rejection judge_team(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    if (judging->account->role != ROLE_OPERATOR) return CHAT_FORBIDDEN;
+    bool lowers =
+        command->kind == EVENT_SIGN_IN_RULE_SET && judging->body.rule < judging->account->rule;
+    if (lowers && command->format >= FORMAT_GUARDED_RULE)
+        return unless(judging->is_own, CHAT_FORBIDDEN);
+    return judge_property(judging);
+}
+
 static enum chat_rejection judge_subject(const struct judging *judging)
 {
     const struct account *account = judging->account;
@@ -266,8 +277,7 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_ACCOUNT_CREATED)
         return judging->body.role == ROLE_BOT ? judge_new_bot(judging) : judge_new_person(judging);
     if (account == NULL) return CHAT_NO_BOT; /* people are looked up before their commands */
-    if (kind_has(kind, KIND_OF_TEAM))
-        return account->role == ROLE_OPERATOR ? judge_property(judging) : CHAT_FORBIDDEN;
+    if (kind_has(kind, KIND_OF_TEAM)) return judge_team(judging);
     if (kind == EVENT_SLACK_USER_SET)
         return unless(account->role != ROLE_OPERATOR, CHAT_NO_ACCOUNT);
     if (account->role == ROLE_BOT) return judge_bot(judging);

@@ -79,10 +79,11 @@ bool directory_role_has_lapsed(const struct directory *directory, const struct a
            is_unconfirmed(directory, account, is_strict ? SESSION_EXTERNAL_MS : EXTERNAL_TOKEN_MS);
 }
 
-/* An account does not record that the provider has refused it. But a refusal leaves it without
- * sessions, token and invitations. */
-static bool may_be_refused(const struct account *account)
+/* Before FORMAT_REFUSALS, an account did not record that the provider had refused it. But a refusal
+ * leaves it without sessions, token and invitations. */
+static bool may_be_refused(const struct account *account, const struct credential *link)
 {
+    if (link->sees_refusals) return account->refusal_number != 0;
     return account->has_identity && (account->is_admitted || account->is_covered) &&
            account_first(account, CREDENTIAL_SESSION) == NULL &&
            account_first(account, CREDENTIAL_TOKEN) == NULL &&
@@ -98,7 +99,7 @@ static enum standing link_standing(const struct directory *directory, const stru
         link->kind == CREDENTIAL_RESET_LINK ? &account->reset_by : &account->id;
     const struct account *maker = accounts_find(accounts, id);
     if (!accounts_is_admin(accounts, id) || maker->reset_ms > link->made_ms) return STANDING_ENDED;
-    bool has_lapsed = directory_role_has_lapsed(directory, maker) || may_be_refused(maker) ||
+    bool has_lapsed = directory_role_has_lapsed(directory, maker) || may_be_refused(maker, link) ||
                       !meets_rule(accounts, maker);
     return has_lapsed ? STANDING_LAPSED : STANDING_VALID;
 }

@@ -29,7 +29,10 @@ enum {
     FORMAT_ERASED_CHOICES = 4,   /* replaced choices about notifications are erased */
 
     /* not released */
-    FORMAT_PROPERTIES = 5, /* a stored account has a list of properties (account_codec.c) */
+    FORMAT_PROPERTIES = 5,       /* a stored account has a list of properties (account_codec.c) */
+    FORMAT_KEPT_CREDENTIALS = 5, /* an event's time, which may be wrong, drops no credential */
+    FORMAT_REFUSALS = 5,         /* an account records that the provider has refused it */
+    FORMAT_GUARDED_RULE = 5, /* every node checks that only the operator lowers the sign-in rule */
 
     DATA_FORMAT_NEWEST = 5
 };

@@ -300,6 +300,7 @@ static const struct body new_bot_body = {
 /* Other kinds that account.c applies with code of their own. */
 static const struct body empty_body = {NO_FIELDS};
 static const struct body event_body = {FIELDS({EVENT(number)})};
+static const struct body refusal_body = {NO_FIELDS, NEWEST(refusal_number)};
 static const struct body picture_body = {NO_FIELDS, NEWEST(picture_number)};
 static const struct body proof_body = {
     FIELDS({EVENT(number)}, {LINE(text, PASSWORD_HASH_MAX)}),

@@ -196,7 +196,7 @@ enum kind_audit {
     X(EVENT_CODE_USED, "code_used", 4, SUBJECT_ACCOUNT, BY_OWNER, code_body, 0, LOGS_NEVER, "")    \
     X(EVENT_PROVIDER_ALLOWED, "provider_allowed", 4, SUBJECT_ACCOUNT, BY_OWNER, empty_body, 0,     \
       LOGS_NEVER, "")                                                                              \
-    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, empty_body, 0,     \
+    X(EVENT_PROVIDER_REFUSED, "provider_refused", 4, SUBJECT_ACCOUNT, BY_OWNER, refusal_body, 0,   \
       LOGS_ALWAYS, "lost access through the provider")                                             \
     X(EVENT_SETTINGS_SHARED, "settings_shared", 4, SUBJECT_CHAT, BY_OPERATOR, settings_body,       \
       KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS, "changed the shared settings")                     \

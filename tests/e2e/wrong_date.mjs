@@ -99,6 +99,7 @@ test('a future time in the history ends no message and no session', limit, async
   await restartAt(cluster, 20);
   await restartAt(cluster, 30); // using a session now would renew it
   await must(node, 'GET /api/me', session);
+  await must(node, 'POST /api/rooms', token, { name: 'plans' }); // changes the account
   await pause(SWEEP_MS);
   await must(node, 'GET /api/me', other);
   assert.equal(await count(), 2);

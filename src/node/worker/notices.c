@@ -1,5 +1,6 @@
 #include "node/worker/notices.h"
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "chat/file_names.h"
 #include "chat/marker.h"
@@ -38,8 +39,10 @@ static void add_text(struct buf *out, const struct live *live, const struct noti
 
 static bool has_device(const struct account *account)
 {
-    for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
-        if (account->credentials[i].subscription != 0) return true;
+    for (size_t i = 0; account != NULL && i < account->credentials_count; i++) {
+        const struct credential *session = &account->credentials[i];
+        if (session->subscription != 0 && session->ends_ms > clock_wall_ms()) return true;
+    }
     return false;
 }
 

@@ -19,11 +19,12 @@ static void on_renewed(void *owner, const struct command *command, const struct 
     thread->is_renewing = false;
 }
 
-/* An event drops the credentials of its account that have ended by the event's time. That may be a
- * wrong date, from the clock or from the history. */
+/* In older data formats, an event drops the credentials of its account that have ended by the
+ * event's time. That may be a wrong date, from the clock or from the history. */
 static bool may_drop_early(const struct report *report, const struct account *account,
                            const struct credential *renewed, int64_t now_ms)
 {
+    if (report->cluster.format >= FORMAT_KEPT_CREDENTIALS) return false;
     int64_t trusted_ms = trusted_date_now(report->cluster.date);
     int64_t event_ms = report->last_event_ms > now_ms ? report->last_event_ms : now_ms;
     for (size_t i = 0; i < account->credentials_count; i++) {
