@@ -45,7 +45,7 @@ add_library(livetea_declared STATIC declared.c)
 target_link_libraries(livetea_declared PUBLIC livetea_chat PRIVATE livetea_compiler)
 target_include_directories(livetea_declared PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 
-add_library(livetea_store_fixture STATIC account_fixture.c store_fixture.c)
+add_library(livetea_store_fixture STATIC account_fixture.c store_copies.c store_fixture.c)
 target_link_libraries(livetea_store_fixture PUBLIC livetea_store livetea_declared PkgConfig::CMOCKA)
 target_link_libraries(livetea_store_fixture PRIVATE livetea_compiler)
 

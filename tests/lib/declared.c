@@ -138,7 +138,8 @@ static bool credential_equal(const struct credential *one, const struct credenti
            one->made_ms == other->made_ms && one->ends_ms == other->ends_ms &&
            one->scope == other->scope && one->way == other->way &&
            strcmp(one->client, other->client) == 0 && one->subscription == other->subscription &&
-           one->role == other->role && one->uses_left == other->uses_left;
+           one->role == other->role && one->uses_left == other->uses_left &&
+           one->sees_refusals == other->sees_refusals;
 }
 
 static bool membership_equal(const struct membership *one, const struct membership *other)

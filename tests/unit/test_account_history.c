@@ -4,268 +4,11 @@
 #include <stdlib.h>
 
 #include "account_fixture.h"
-#include "base/json.h"
 #include "chat/account_rules.h"
-#include "chat/event_json.h"
 #include "projections/audit.h"
 #include "projections/replay.h"
 #include "store/read_all.h"
-
-enum { PEOPLE = 6, STEPS = 1800, SEEDS = 6 };
-
-/* ---- random histories ---- */
-
-static uint64_t random_state;
-
-static unsigned draw(unsigned below)
-{
-    random_state = random_state * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
-    return (unsigned)(random_state >> 33) % below;
-}
-
-static uint64_t some_credential(const struct account *account)
-{
-    if (account == NULL || account->credentials_count == 0) return 1;
-    return account->credentials[draw((unsigned)account->credentials_count)].number;
-}
-
-static uint64_t some_subscription(const struct account *account)
-{
-    for (size_t i = 0; account != NULL && i < account->credentials_count; i++)
-        if (account->credentials[i].subscription != 0) return account->credentials[i].subscription;
-    return 1;
-}
-
-static const char *some_body(const struct fixture *fixture, enum event_kind kind,
-                             const struct account *account)
-{
-    const char *role = draw(2) == 0 ? "admin" : "member";
-    uint64_t proof = account == NULL ? 0 : account->proof_number;
-    unsigned inviter = draw(PEOPLE);
-    switch ((int)kind) {
-    case EVENT_ACCOUNT_CREATED:
-        if (draw(8) == 0) return role;
-        return joining_body(role, inviter,
-                            some_credential(account_of_person(&fixture->chat, inviter)));
-    case EVENT_ROLE_SET: return role;
-    case EVENT_MESSAGE_SENT:
-    case EVENT_LOGIN_SET:
-    case EVENT_NAME_SET: return body_of("text%zu", fixture->count);
-    case EVENT_PASSWORD_SET:
-    case EVENT_IDENTITY_LINKED:
-        return body_of("%" PRIu64 " %s-%zu", draw(4) == 0 ? some_credential(account) : proof,
-                       kind == EVENT_PASSWORD_SET ? "$argon2id" : "identity", fixture->count);
-    case EVENT_TOKEN_SET: return token_body(fixture);
-    case EVENT_SESSION_BEGAN: return session_body(fixture, way_names[draw(WAYS)], proof, role);
-    case EVENT_INVITATION_MADE: return invitation_body(fixture, team_ms + 3 * DAY_IN_MS, 2, role);
-    case EVENT_RESET_LINK_MADE: return reset_body(fixture, team_ms + DAY_IN_MS);
-    case EVENT_SESSION_RENEWED:
-    case EVENT_CREDENTIAL_ENDED: return body_of("%" PRIu64, some_credential(account));
-    case EVENT_NOTIFICATIONS_SET: return body_of("%u 420 hide Asia/Tokyo", draw(DAY_MINUTES));
-    case EVENT_PUSH_KEY_MADE: return body_of("%064u", 1 + draw(1000));
-    case EVENT_PUSH_SUBSCRIBED: return subscription_body(some_credential(account));
-    case EVENT_PUSH_ENDED: return body_of("%" PRIu64, some_subscription(account));
-    default: return "";
-    }
-}
-
-static void store_the_rest(struct fixture *fixture)
-{
-    uint64_t last = last_number(fixture);
-    if (last < fixture->count) append(fixture, last + 1, fixture->count - last);
-}
-
-static enum chat_rejection manage_room(struct fixture *fixture, enum event_kind kind, unsigned by)
-{
-    static const char *const marks[] = {"+starred", "-starred",  "+muted",
-                                        "+hidden",  "+followed", "+silenced"};
-    unsigned people = 1u << (1 + draw(PEOPLE));
-    const char *room = draw(2) == 0 ? PRIVATE_KEY : "tea", *body = people_body(people);
-    if (kind == EVENT_ROOM_CREATED && draw(2) == 0)
-        return act_in(fixture, direct_key(people | 1u << by), by, kind,
-                      people_body(people | 1u << by));
-    if (kind == EVENT_ROOM_CREATED) body = "";
-    if (kind == EVENT_ROOM_RENAMED) body = body_of("name%u", draw(20));
-    if (kind == EVENT_ROOM_MARKED) body = marks[draw(6)];
-    if (kind == EVENT_ROOM_ARCHIVED || kind == EVENT_ROOM_DEFAULT_SET)
-        body = draw(4) == 0 ? "yes" : "no";
-    return act_in(fixture, room, by, kind, body);
-}
-
-/* Sends random commands, of which the rules reject many. Adds the others to `counts`. */
-static void play(struct fixture *fixture, unsigned counts[EVENT_KINDS])
-{
-    begin_team(fixture);
-    /* Chance alone makes too few of these. */
-    uint64_t session = sign_in(fixture, OLA, "Safari");
-    uint64_t subscription =
-        must_act(fixture, OLA, EVENT_PUSH_SUBSCRIBED, OLA, subscription_body(session));
-    must_act(fixture, OLA, EVENT_PUSH_ENDED, OLA, body_of("%" PRIu64, subscription));
-    must_act(fixture, OPERATOR, EVENT_PUSH_KEY_MADE, OPERATOR, body_of("%064d", 1));
-    must_act(fixture, OLA, EVENT_SESSION_RENEWED, OLA, body_of("%" PRIu64, session));
-    counts[EVENT_SESSION_RENEWED]++;
-    counts[EVENT_PUSH_SUBSCRIBED]++;
-    counts[EVENT_PUSH_ENDED]++;
-    counts[EVENT_PUSH_KEY_MADE]++;
-    for (unsigned i = 0; i < STEPS; i++) {
-        enum event_kind kind = (enum event_kind)draw(EVENT_THREAD_FOLLOWED + 1);
-        unsigned subject = draw(PEOPLE + i / 200), by = draw(3) == 0 ? OPERATOR : subject;
-        if (is_management_kind(kind)) {
-            counts[kind] += manage_room(fixture, kind, by) == CHAT_ACCEPTED;
-            continue;
-        }
-        if (!is_account_kind(kind) || event_kinds[kind].format > team_format)
-            kind = draw(4) == 0 ? EVENT_MESSAGE_SENT : EVENT_ACCOUNT_CREATED;
-        if (kind == EVENT_ACCOUNT_ERASED && draw(8) > 0) kind = EVENT_ACCOUNT_ACTIVATED;
-        team_ms += draw(4 * 3600 * 1000);
-        const char *body = some_body(fixture, kind, account_of_person(&fixture->chat, subject));
-        counts[kind] += act(fixture, by, kind, subject, body) == CHAT_ACCEPTED;
-        if (draw(100) == 0) store_the_rest(fixture);
-    }
-    store_the_rest(fixture);
-}
-
-/* ---- comparing ---- */
-
-static void assert_same_bytes(const struct account *one, const struct account *other)
-{
-    struct buf bytes[2];
-    for (size_t i = 0; i < 2; i++) {
-        buf_init(&bytes[i], 1 << 20);
-        account_encode(&bytes[i], i == 0 ? one : other);
-    }
-    assert_true(sender_id_equal(&one->id, &other->id));
-    assert_true(slice_equal(buf_slice(&bytes[0]), buf_slice(&bytes[1])));
-    buf_close(&bytes[0]);
-    buf_close(&bytes[1]);
-}
-
-static void has_same_accounts(struct fixture *fixture, const struct chat *other)
-{
-    const struct accounts *accounts = fixture->chat.accounts;
-    assert_int_equal(accounts_count(other->accounts), accounts_count(accounts));
-    for (size_t i = 0; i < accounts_count(accounts); i++)
-        assert_same_bytes(accounts_at(accounts, i), accounts_at(other->accounts, i));
-    for (const struct chat_room *room = fixture->chat.rooms; room != NULL; room = room->hh.next) {
-        const struct room_card *card = catalog_find(fixture->chat.catalog, chat_room_name(room));
-        assert_int_equal(chat_find_room(other, chat_room_name(room))->is_deleted, room->is_deleted);
-        if (room->is_deleted) continue;
-        const struct room_card *same = catalog_find(other->catalog, slice_skip(card->path, 1));
-        assert_true(same != NULL && slice_equal(same->name, card->name) &&
-                    slice_equal(same->key, card->key));
-        assert_true(slice_equal(shared_slice_or_empty(chat_find_room(other, card->key)->state),
-                                shared_slice_or_empty(room->state)));
-    }
-}
-
-static void has_same_accounts_without_secrets(const struct chat *chat, const struct chat *imported)
-{
-    assert_int_equal(accounts_count(imported->accounts), accounts_count(chat->accounts));
-    for (size_t i = 0; i < accounts_count(chat->accounts); i++) {
-        struct account expected = *accounts_at(chat->accounts, i);
-        expected.has_push_key = expected.has_factor = false;
-        memset(expected.factor_seed, 0, sizeof expected.factor_seed);
-        memset(expected.email, 0, sizeof expected.email);
-        memset(expected.full_name, 0, sizeof expected.full_name);
-        expected.credentials_count = 0;
-        if (!expected.has_identity) memset(expected.proof, 0, sizeof expected.proof);
-        assert_same_bytes(&expected, accounts_at(imported->accounts, i));
-    }
-}
-
-/* ---- copying a store ---- */
-
-struct copies {
-    const struct chat *original;
-    struct fixture *fetched, *imported;
-};
-
-static void take(struct fixture *copy, const struct event *event)
-{
-    assert_int_equal(chat_take(&copy->chat, event, NULL), 0);
-    copy->events[copy->count++] = event_encode(event);
-}
-
-static bool is_replaced(const struct chat *chat, const struct event *event)
-{
-    const struct account *account = accounts_find(chat->accounts, &event->account);
-    switch ((int)event->kind) {
-    case EVENT_LOGIN_SET: return account->login_number != event->number;
-    case EVENT_ROOM_RENAMED:
-        return room_is_private(event->room) &&
-               catalog_find(chat->catalog, event->room)->state.title_number != event->number;
-    case EVENT_NAME_SET: return account->name_number != event->number;
-    case EVENT_PICTURE_SET: return account->picture_number != event->number;
-    case EVENT_FACTOR_SET: return account->factor_number != event->number;
-    case EVENT_CONTACT_SET: return account->contact_number != event->number;
-    case EVENT_STATUS_SET: return account->status_number != event->number;
-    case EVENT_NOTIFICATIONS_SET:
-        return event->version >= 4 && account->choices_number != event->number;
-    case EVENT_PASSWORD_SET:
-    case EVENT_IDENTITY_LINKED: return account->proof_number != event->number;
-    default: return false;
-    }
-}
-
-static bool copy_event(void *owner, const struct event *event, struct slice bytes)
-{
-    struct copies *copies = owner;
-    struct event read;
-    struct buf line;
-    struct json *json;
-    bool has_more;
-    (void)bytes;
-    assert_int_equal(event->is_erased, is_replaced(copies->original, event));
-    take(copies->fetched, event);
-    buf_init(&line, 4096);
-    event_json_add_line(&line, event, NULL);
-    assert_null(memmem(line.at, line.len, "$argon2id", 9));
-    assert_int_equal(json_parse(&json, buf_slice(&line), NULL), 0);
-    char list[FILE_LIST_MAX];
-    struct buf files = {.at = list, .size = sizeof list, .max = sizeof list};
-    assert_null(event_json_read(&read, &has_more, json, &files));
-    chat_place(&copies->imported->chat, &read);
-    take(copies->imported, &read);
-    json_free(json);
-    buf_close(&line);
-    return true;
-}
-
-static void check_copies(struct fixture *fixture)
-{
-    struct copies copies = {.original = &fixture->chat};
-    assert_int_equal(store_setup((void **)&copies.fetched), 0);
-    assert_int_equal(store_setup((void **)&copies.imported), 0);
-    struct event_reader *reader = begin_reading(fixture);
-    assert_int_equal(event_reader_from(reader, 1, SIZE_MAX, copy_event, &copies), 0);
-    event_reader_close(reader);
-    has_same_accounts(fixture, &copies.fetched->chat);
-    has_same_accounts_without_secrets(&fixture->chat, &copies.imported->chat);
-    struct fixture *both[] = {copies.fetched, copies.imported};
-    for (size_t i = 0; i < 2; i++) {
-        assert_memory_equal(&both[i]->chat.digest, &fixture->chat.digest, sizeof(struct digest));
-        store_the_rest(both[i]);
-        check_sound(both[i]);
-        store_teardown((void **)&both[i]);
-    }
-}
-
-static void erased_bodies_change_no_account(void **state)
-{
-    unsigned counts[EVENT_KINDS] = {[EVENT_ACCOUNTS_ENABLED] = SEEDS};
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        store_teardown(state);
-        assert_int_equal(store_setup(state), 0);
-        random_state = seed;
-        play(*state, counts);
-        check_through_restarts(*state, has_same_accounts);
-        check_copies(*state);
-    }
-    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        if (!is_conversation_kind(kind) && !is_deletion_kind(kind) && !kind_has(kind, KIND_ABOUT) &&
-            event_kinds[kind].format <= team_format && counts[kind] < SEEDS)
-            fail_msg("only %u of %s", counts[kind], event_kinds[kind].type.at);
-}
+#include "store_copies.h"
 
 static void the_name_of_the_team_is_kept_beside_the_push_key(void **state)
 {
@@ -276,9 +19,7 @@ static void the_name_of_the_team_is_kept_beside_the_push_key(void **state)
     assert_int_equal(act(fixture, KARI, EVENT_TEAM_NAMED, KARI, "Mine"), CHAT_FORBIDDEN);
     must_act(fixture, KARI, EVENT_TEAM_NAMED, OPERATOR, "Leaf & Co");
     must_act(fixture, OPERATOR, EVENT_PUSH_KEY_MADE, OPERATOR, body_of("%064d", 1));
-    store_the_rest(fixture);
-    check_through_restarts(fixture, has_same_accounts);
-    check_copies(fixture);
+    check_all_copies(fixture);
     assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Leaf & Co"));
     must_act(fixture, KARI, EVENT_TEAM_NAMED, OPERATOR, "");
     assert_true(slice_is(accounts_team(fixture->chat.accounts, "Live Tea"), "Live Tea"));
@@ -331,9 +72,7 @@ static void a_code_works_once_and_an_old_seed_is_erased(void **state)
     enrol(fixture, 7);
     must_act(fixture, OLA, EVENT_CODE_USED, OLA, body_of("%" PRIu64 " 8", password));
     must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
-    store_the_rest(fixture);
-    check_through_restarts(fixture, has_same_accounts);
-    check_copies(fixture);
+    check_all_copies(fixture);
 }
 
 static void under_the_provider_rule_only_the_operator_gives_a_password(void **state)
@@ -384,9 +123,69 @@ static void a_providers_session_lapses_until_it_is_renewed_or_refused(void **sta
     must_act(fixture, OLA, EVENT_PROVIDER_ALLOWED, OLA, "");
     must_act(fixture, OLA, EVENT_PROVIDER_REFUSED, OLA, "");
     assert_int_equal(standing_after(fixture, 0), STANDING_ENDED);
-    store_the_rest(fixture);
-    check_through_restarts(fixture, has_same_accounts);
-    check_copies(fixture);
+    check_all_copies(fixture);
+}
+
+static void a_wrong_date_drops_no_session_but_their_number_is_bounded(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_KEPT_CREDENTIALS;
+    uint64_t session = sign_in(fixture, OLA, "Safari");
+    team_ms += 400 * DAY_IN_MS;
+    sign_in(fixture, OLA, "Firefox");
+    assert_int_equal(standing_after(fixture, 0), STANDING_ENDED);
+    assert_int_equal(standing_after(fixture, -400 * DAY_IN_MS), STANDING_VALID);
+    for (unsigned i = 0; i < INVITATIONS_MAX + 5; i++) {
+        team_ms += DAY_IN_MS;
+        sign_in(fixture, OLA, "Firefox");
+        must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
+                 invitation_body(fixture, team_ms + DAY_IN_MS, 1, "member"));
+    }
+    assert_null(account_credential(ola(fixture), session));
+    assert_int_equal(ola(fixture)->credentials_count, SESSIONS_MAX);
+    assert_int_equal(account_of_person(&fixture->chat, KARI)->credentials_count, INVITATIONS_MAX);
+    check_all_copies(fixture);
+}
+
+static enum standing standing_of_reset_link(const struct fixture *fixture)
+{
+    struct directory directory = directory_of(&fixture->chat);
+    const struct account *kari = account_of_person(&fixture->chat, KARI);
+    return directory_standing(&directory, kari, account_first(kari, CREDENTIAL_RESET_LINK));
+}
+
+static void a_reset_link_pauses_when_its_maker_is_refused_not_signed_out(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_REFUSALS;
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
+    uint64_t identity = must_act(fixture, OLA, EVENT_IDENTITY_LINKED, OLA,
+                                 body_of("%" PRIu64 " identity", ola(fixture)->proof_number));
+    must_act(fixture, OLA, EVENT_PROVIDER_ALLOWED, OLA, "");
+    assert_int_equal(begin_session(fixture, "provider", identity), CHAT_ACCEPTED);
+    uint64_t session = fixture->count;
+    must_act(fixture, OLA, EVENT_RESET_LINK_MADE, KARI, reset_body(fixture, team_ms + DAY_IN_MS));
+    must_act(fixture, OLA, EVENT_CREDENTIAL_ENDED, OLA, body_of("%" PRIu64, session));
+    assert_int_equal(standing_of_reset_link(fixture), STANDING_VALID);
+    must_act(fixture, OLA, EVENT_PROVIDER_REFUSED, OLA, "");
+    assert_int_equal(standing_of_reset_link(fixture), STANDING_LAPSED);
+    check_all_copies(fixture);
+    assert_int_equal(begin_session(fixture, "provider", identity), CHAT_ACCEPTED);
+    assert_int_equal(standing_of_reset_link(fixture), STANDING_VALID);
+}
+
+static void only_the_operator_lowers_the_rule(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_GUARDED_RULE - 1; /* a released log must still apply */
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "provider");
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
+    team_format = FORMAT_GUARDED_RULE;
+    assert_int_equal(act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "any"), CHAT_FORBIDDEN);
+    must_act(fixture, OPERATOR, EVENT_SIGN_IN_RULE_SET, OPERATOR, "any");
 }
 
 static void time_zones_are_erased_from_format_4_on(void **state)
@@ -402,9 +201,7 @@ static void time_zones_are_erased_from_format_4_on(void **state)
     }
     must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
     must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, OLA, "");
-    store_the_rest(fixture);
-    check_through_restarts(fixture, has_same_accounts);
-    check_copies(fixture);
+    check_all_copies(fixture);
 
     struct event event, erased;
     struct errmsg errmsg;
@@ -413,12 +210,12 @@ static void time_zones_are_erased_from_format_4_on(void **state)
     struct event_reader *reader = begin_reading(fixture);
     for (uint64_t number = 1; number <= old; number++) {
         assert_int_equal(event_reader_get(reader, number, &event, NULL), 0);
-        if (number < old) take(copy, &event);
+        if (number < old) assert_int_equal(chat_take(&copy->chat, &event, NULL), 0);
     }
     struct shared *bytes = event_erase(&event);
     assert_int_equal(event_decode(&erased, shared_slice(bytes), NULL), 0);
     assert_int_equal(chat_take(&copy->chat, &erased, &errmsg), ERR_DATA);
-    take(copy, &event);
+    assert_int_equal(chat_take(&copy->chat, &event, NULL), 0);
     shared_unref(bytes);
     event_reader_close(reader);
     store_teardown((void **)&copy);
@@ -451,9 +248,7 @@ static void an_erasure_takes_the_address_and_leaves_the_slack_id(void **state)
     const struct account *erased = accounts_find_slack(chat->accounts, slice_of("U2"));
     assert_true(erased->is_erased && erased->email[0] == '\0' && erased->full_name[0] == '\0');
     assert_null(accounts_find_slack(chat->accounts, slice_of("")));
-    store_the_rest(fixture);
-    check_through_restarts(fixture, has_same_accounts);
-    check_copies(fixture);
+    check_all_copies(fixture);
 }
 
 /* ---- the stored form ---- */
@@ -495,7 +290,7 @@ static void the_stored_form_has_every_member(void **state)
     account->push_key[PUSH_PRIVATE_SIZE - 1] = 4;
     account->credentials_count = 1;
     credential->subscription = UINT64_MAX;
-    credential->kind = CREDENTIAL_RESET_LINK;
+    credential->kind = CREDENTIAL_INVITATION;
     credential->digest[SHA256_SIZE - 1] = credential->cluster[CLUSTER_TAG_SIZE - 1] = 2;
     credential->made_ms = credential->ends_ms = AT_MS_MAX;
     credential->way = WAY_PROXY;
@@ -690,7 +485,9 @@ static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        STORE_TEST(erased_bodies_change_no_account),
+        STORE_TEST(a_wrong_date_drops_no_session_but_their_number_is_bounded),
+        STORE_TEST(a_reset_link_pauses_when_its_maker_is_refused_not_signed_out),
+        STORE_TEST(only_the_operator_lowers_the_rule),
         STORE_TEST(a_code_works_once_and_an_old_seed_is_erased),
         STORE_TEST(under_the_provider_rule_only_the_operator_gives_a_password),
         STORE_TEST(a_providers_session_lapses_until_it_is_renewed_or_refused),

@@ -3,6 +3,7 @@
 
 #include "account_fixture.h"
 #include "chat/account_rules.h"
+#include "declared.h"
 
 #define EXPECT(rejection, ...)                                          \
     assert_string_equal(chat_rejection_code(act(fixture, __VA_ARGS__)), \
@@ -83,17 +84,15 @@ static const char *good_body(const struct fixture *fixture, enum event_kind kind
         return session_body(fixture, "password", proof_of(fixture, subject), "x");
     case EVENT_INVITATION_MADE: return invitation_body(fixture, LATER_MS, 1, "admin");
     case EVENT_RESET_LINK_MADE: return reset_body(fixture, LATER_MS);
-    case EVENT_SESSION_RENEWED:
-    case EVENT_PUSH_ENDED:
-    case EVENT_CREDENTIAL_ENDED: return naming(session);
     case EVENT_SIGN_IN_RULE_SET: return "provider";
     case EVENT_FACTOR_SET: return body_of("%" PRIu64 " 1 %040d", proof_of(fixture, subject), 1);
     case EVENT_CODE_USED: return body_of("%" PRIu64 " 2", proof_of(fixture, subject));
-    case EVENT_NOTIFICATIONS_SET: return "0 0 show UTC";
-    case EVENT_PUSH_KEY_MADE: return body_of("%064d", 1);
-    case EVENT_PUSH_SUBSCRIBED: return subscription_body(session);
-    default: return "";
+    default: break;
     }
+    uint64_t random = kind;
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
+    declared_add_body(&body, kind, session, &random);
+    return body.len == 0 ? "" : body_of("%.*s", (int)body.len, body.at);
 }
 
 static void an_open_cluster_has_no_people(void **state)

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "chat/body.h"
 #include "chat/room_access.h"
 
 /* The operator may send everything. */
@@ -94,8 +95,9 @@ static void each_kind_has_its_senders(void **state)
             assert_int_equal(may_send(&senders[k].principal, &command),
                              senders[k].rank >= cases[i].least ? CHAT_ACCEPTED : rejection);
     }
-    for (size_t kind = 0; kind < EVENT_KINDS; kind++)
-        assert_true(is_covered[kind]);
+    /* test_properties.c checks who may send a property. */
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        assert_true(is_covered[kind] || is_property_kind(kind));
 }
 
 static bool may_change(enum principal_kind kind, const char *name, enum event_kind change)
