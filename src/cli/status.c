@@ -82,6 +82,7 @@ static void add_upgrade(struct buf *out, const struct json *status)
     if (json_to_i64(json_get(json_get(status, "chat"), "events"), &events) && events == 0) return;
     if (!json_to_i64(json_get(cluster, "format"), &format)) return; /* an earlier release answers */
     if (!json_to_i64(json_get(cluster, "format_possible"), &possible) || possible <= format) return;
+    if (json_text(cluster, "format_waits_for").len > 0) return; /* an older release is a member */
     buf_printf(
         out,
         "\nEvery member can read data format %lld. `livetea finish-upgrade` switches to it; older "

@@ -116,6 +116,12 @@ static void status_offers_the_last_step_of_an_upgrade(void **state)
         WORDS("status", "-o", "table"));
     assert_null(strstr(it.out, hint));
     run_close(&it);
+    run(&it,
+        ANSWERS(OK("{\"cluster\":{\"health\":\"ok\",\"format\":3,\"format_possible\":4,"
+                   "\"format_waits_for\":\"tea-2\"}}")),
+        WORDS("status", "-o", "table"));
+    assert_null(strstr(it.out, hint)); /* it switches only to the newest format */
+    run_close(&it);
 }
 
 static void status_to_a_file_is_json(void **state)
