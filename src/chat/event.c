@@ -334,10 +334,12 @@ void event_body_hash(struct digest *out, const struct event *event)
 
 void event_digest(struct digest *out, const struct digest *previous, const struct event *event)
 {
-    static const char *const prefixes[DATA_FORMAT_NEWEST + 1] = {[2] = "livetea event\n",
-                                                                 [3] = "livetea event 3\n",
-                                                                 [4] = "livetea event 4\n",
-                                                                 [5] = "livetea event 5\n"};
+    static const char *const prefixes[] = {[2] = "livetea event\n",
+                                           [3] = "livetea event 3\n",
+                                           [4] = "livetea event 4\n",
+                                           [5] = "livetea event 5\n"};
+    static_assert(sizeof prefixes / sizeof prefixes[0] == DATA_FORMAT_NEWEST + 1,
+                  "each data format needs a prefix");
     char head[16 + 8 + 8];   /* previous, number, length of the room */
     char middle[8 + 16 + 8]; /* seq, sender id, length of the sender */
     char tail[8 + 16 + 8];   /* at_ms, command id, about */

@@ -51,6 +51,7 @@
  *   version 3   "livetea event 3\n" | the same as in version 2 | account, if it has one
  *               | if it has a thread: "thread", its number u64, broadcast u8
  *   version 4   "livetea event 4\n" | the same as in version 3 | "imported", if it is
+ *   version 5   "livetea event 5\n" | the same as in version 4
  *
  * So two nodes with the same digest at a number have the same history up to there. A body of
  * version 2 can be erased with its salt, and the history still verifies. Without the salt, nobody
