@@ -7,6 +7,7 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, differences, program, run } from '../lib/cluster.mjs';
 import { crc32c } from '../lib/crc32c.mjs';
+import { NEWEST_FORMAT } from '../lib/formats.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
 import { request } from '../lib/http.mjs';
 import { admit, change, say } from '../lib/members.mjs';
@@ -495,7 +496,8 @@ describe('what restore and import say', () => {
     const checked = bytes.readUInt32LE(12) - 4;
     bytes.writeUInt32LE(1, 8);
     bytes.writeUInt32LE(crc32c(bytes.subarray(0, checked)), checked);
-    assert.match(await make('restore', bytes), /The file has data format 1\. The new cluster uses format 4/);
+    assert.match(await make('restore', bytes),
+      new RegExp(`The file has data format 1\\. The new cluster uses format ${NEWEST_FORMAT}`));
   });
 
   const skip = spawnSync('unshare', ['--mount', 'true']).status === 0 ? false : 'needs root, with the right to mount';

@@ -58,7 +58,7 @@ before(async () => {
   cluster = await Cluster.start({ nodes: 3 });
   elsewhere = await Cluster.prepare({ nodes: 1 });
   provider = await new OidcProvider().start([...cluster.nodes, ...elsewhere.nodes].map(node => `${node.url}/-/oidc`));
-  await onAll('has the newest format', async node => (await node.status()).cluster.format >= 4);
+  await onAll('can share settings', async node => (await node.status()).cluster.format >= 4);
 }, limit);
 
 after(async () => {

@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { sendFiles } from '../lib/files.mjs';
 import { Site } from '../lib/import_site.mjs';
 import { admit } from '../lib/members.mjs';
+import { formatsFrom } from '../lib/formats.mjs';
 import { fixtures, fromRelease, programOf } from '../lib/old_release.mjs';
 import { lastingDay, threadKey, writePositions } from '../lib/read_positions.mjs';
 import { file, message, reaction, room, ts, user } from '../lib/slack_export.mjs';
@@ -335,7 +336,8 @@ describe('a chat that was used before any import', () => {
     return [event.id, event.type, event.room, event.at, event.sender_id, id(event.about), id(event.thread), hasNumber ? null : event.text, event.files?.length];
   };
 
-  for (const [format, kind] of [['format-1', 'alone'], ['format-2', 'alone'], ['format-3', 'alone'], ['format-4', 'team']]) {
+  for (const format of formatsFrom(1)) {
+    const kind = formatsFrom(4).includes(format) ? 'team' : 'alone';
     test(`a backup of ${format} keeps all its events`, limit, async t => {
       const site = await Site.open(t, (await fromRelease(format, kind)).cluster);
       await site.start();

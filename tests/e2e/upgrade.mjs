@@ -11,6 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { crc32c } from '../lib/crc32c.mjs';
 import { download, PIECE, transfer } from '../lib/files.mjs';
+import { NEWEST_FORMAT as newest, formatsFrom } from '../lib/formats.mjs';
 import { postJson } from '../lib/http.mjs';
 import { fixtures, fromRelease, historyOf, hooksOption, noOldRelease, programOf } from '../lib/old_release.mjs';
 import { PageWriters } from '../lib/page_writers.mjs';
@@ -27,17 +28,10 @@ const OLD_FORMAT = 2; // the newest that release 0.2.0 reads
 
 const formatOf = node => Number(/^format (\d+)$/m.exec(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'))[1]);
 
-/* Returns the newest data format of this program, once every node knows that all members read it.
- * A node of a new cluster reports which one that is. */
-let newest;
+/* Waits until every node knows that all members read the newest data format. */
 async function allReadNewest(cluster) {
-  if (newest === undefined) {
-    const lone = await Cluster.start({ nodes: 1 });
-    newest = (await lone.nodes[0].status().finally(() => lone.down())).cluster.format_possible;
-  }
   await until(`every node knows that all read format ${newest}`, async () =>
     (await Promise.all(cluster.up.map(node => node.status()))).every(status => status.cluster.format_possible === newest));
-  return newest;
 }
 
 /* Restarts a node with `program`; undefined is this release. */
@@ -115,7 +109,7 @@ for (const format of ['format-1', 'format-2']) {
   });
 }
 
-for (const format of ['format-3', 'format-4']) describe(`what ${format} can hold`, () => {
+for (const format of formatsFrom(3)) describe(`what ${format} can hold`, () => {
   const known = kind => JSON.parse(fs.readFileSync(path.join(fixtures, format, `${kind}.json`), 'utf8'));
 
   async function hasAll(node, { tokens }, { hasTokens = true } = {}) {
@@ -171,16 +165,25 @@ for (const format of ['format-3', 'format-4']) describe(`what ${format} can hold
   }
 });
 
-// The fixture's checkpoint may be of an earlier version.
-for (const has of ['with', 'without']) test(`format-4 keeps its mentions and followed threads, ${has} its checkpoint`, limit, async t => {
-  const { cluster } = await fromRelease('format-4', 'team', { options: usual() });
+/** @param {{dataDir: string}} node a stopped one @param {{digest: string}[]} history */
+async function verifies(node, history) {
+  const report = await outputOf(run(['verify', '--data-dir', node.dataDir]));
+  assert.match(report, new RegExp(`digest ${history.at(-1).digest}`));
+}
+
+async function keepsTeam(t, format, has) {
+  const { cluster, history } = await fromRelease(format, 'team', { options: usual() });
   t.after(() => cluster.down());
   const [node] = cluster.nodes;
   if (has === 'without') fs.rmSync(path.join(node.dataDir, 'projections'));
+  await verifies(node, history);
   await node.start().ready();
+  const lines = await mustAsk(node, 'GET /api/events?kinds=all', cluster.token());
+  assert.deepEqual(lines.split('\n', history.length).map(line => JSON.parse(line).digest),
+    history.map(event => event.digest));
   const eve = await signIn(node, 'eve');
   assert.deepEqual((await mustAsk(node, 'GET /api/rooms/news/messages', eve)).messages,
-    JSON.parse(fs.readFileSync(path.join(fixtures, 'format-4/team.json'), 'utf8')));
+    JSON.parse(fs.readFileSync(path.join(fixtures, format, 'team.json'), 'utf8')));
   assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 3, mentions: 2, replies: 2 }]);
   assert.equal((await mustAsk(node, 'GET /api/me', eve)).status, 'On holiday');
   const { html } = await (await new Guest(node).signIn('eve')).open('/news');
@@ -188,17 +191,23 @@ for (const has of ['with', 'without']) test(`format-4 keeps its mentions and fol
   assert.equal((await mustAsk(node, 'GET /api/me/notifications', eve)).quiet_from, '22:00');
   assert.match(await outputOf(cluster.cli(['config', 'get', 'files.max_size'])), /^1MiB$/m);
   assert.equal((await ask(node, 'POST /api/sessions', null, { login: 'ola', password })).status, 401);
-  const key = fs.readFileSync(path.join(fixtures, 'format-4/team.key'), 'utf8').trim();
+  const key = fs.readFileSync(path.join(fixtures, format, 'team.key'), 'utf8').trim();
   const code = execFileSync('oathtool', ['--totp', '--base32', key], { encoding: 'utf8' }).trim();
   await mustAsk(node, 'POST /api/sessions', null, { login: 'ola', password, code });
   assert.match(await outputOf(cluster.cli(['accounts', 'log'])), /siri lost access through the provider/);
-  const bot = fs.readFileSync(path.join(fixtures, 'format-4/team.token'), 'utf8').trim();
+  const bot = fs.readFileSync(path.join(fixtures, format, 'team.token'), 'utf8').trim();
   const feed = (await mustAsk(node, 'GET /api/me/events?after=0', bot)).trim().split('\n');
   assert.deepEqual(feed.map(line => JSON.parse(line).text), ['in private', 'for @helper']);
   const [imported] = (await mustAsk(node, 'GET /api/conversations.history?channel=C024BE91L', bot)).messages.slice(-1);
   assert.deepEqual([imported.user, imported.reactions[0].name], ['U024BE7LH', 'approved']);
   assert.match(await outputOf(cluster.cli(['accounts', 'invite', '--imported'])), /^nils\t.*\tnils@tea\.example$/m);
-});
+}
+
+// The fixture's checkpoint may be of an earlier version.
+for (const format of formatsFrom(4)) {
+  for (const has of ['with', 'without'])
+    test(`${format} keeps its team, ${has} its checkpoint`, limit, t => keepsTeam(t, format, has));
+}
 
 // ---- beside nodes of release 0.2.0 ----
 

@@ -2,6 +2,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -199,7 +200,9 @@ static void a_newer_version_is_distinguished_from_damage(void **state)
     seal_event(copy, bytes->len);
     struct errmsg errmsg = {.text = ""};
     assert_int_equal(event_decode(&event, slice_make(copy, bytes->len), &errmsg), ERR_TOO_LARGE);
-    assert_non_null(strstr(errmsg.text, "version 5"));
+    char expected[32];
+    snprintf(expected, sizeof expected, "version %d is newer", DATA_FORMAT_NEWEST + 1);
+    assert_non_null(strstr(errmsg.text, expected));
     free(copy);
     shared_unref(bytes);
 }

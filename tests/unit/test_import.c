@@ -195,8 +195,11 @@ static void a_switch_to_a_newer_format_is_reported(void **state)
 {
     struct trial *trial = *state;
     struct slice whole = buf_slice(&trial->text);
-    assert_imported(trial, slice_first(whole, slice_find(whole, '\n')), "--incomplete",
-                    "The file has data format 1. The new cluster uses format 4", NULL);
+    char report[80];
+    snprintf(report, sizeof report, "The file has data format 1. The new cluster uses format %d",
+             DATA_FORMAT_NEWEST);
+    assert_imported(trial, slice_first(whole, slice_find(whole, '\n')), "--incomplete", report,
+                    NULL);
     assert_imported(trial, whole, NULL, "Imported 3 events", NULL);
     assert_null(strstr(trial->out, "format"));
 }
