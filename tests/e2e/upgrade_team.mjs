@@ -1,21 +1,25 @@
-// A team's cluster goes from release 0.3.0 to this one, node by node, and one node goes back.
+// A team's cluster goes from an earlier release to this one, node by node, and one node goes back.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Cluster, differences } from '../lib/cluster.mjs';
+import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { NEWEST_FORMAT } from '../lib/formats.mjs';
-import { programOf } from '../lib/old_release.mjs';
-import { Guest, addPerson, ask, askOnce, enable, must, operate } from '../lib/team.mjs';
+import { transferTo } from '../lib/members.mjs';
+import { noOldRelease, programOf } from '../lib/old_release.mjs';
+import { outputOf } from '../lib/requests.mjs';
+import { Guest, addPerson, ask, askOnce, enable, must, operate, signIn } from '../lib/team.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
-const old = programOf('0.3.0');
 const limit = { timeout: deadline(180_000) };
-const needsOld = { skip: !old && 'this clone lacks commit 87dbc591' };
+const needs = release => ({ skip: programOf(release) === null && noOldRelease });
 
-test('an upgraded node protects the names that bots used under 0.3.0', { ...limit, ...needsOld }, async t => {
+test('an upgraded node protects the names that bots used under 0.3.0', {
+  ...limit, ...needs('0.3.0'),
+}, async t => {
+  const old = programOf('0.3.0');
   const cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] }), [first] = cluster.nodes;
   t.after(() => cluster.down());
   for (const node of cluster.nodes) Object.assign(node, { program: old }).start();
@@ -59,7 +63,9 @@ test('an upgraded node protects the names that bots used under 0.3.0', { ...limi
   });
 });
 
-describe('a rolling upgrade under load', needsOld, () => {
+/** @param {string} release @param {number} oldFormat the newest that it reads */
+function rollingUpgrade(release, oldFormat) {
+  const old = programOf(release);
   let cluster, one, two, three, kari, eve, ola, thread, writing;
   let isWriting = true;
   const sent = []; // the texts that Kari's nodes have acknowledged
@@ -107,6 +113,34 @@ describe('a rolling upgrade under load', needsOld, () => {
     }
   }
 
+  /* Changes Ola's account through one node, and waits until all nodes show it. */
+  async function changeAccount(through) {
+    const name = `Ola ${sent.length}`, status = `at ${through.name}`;
+    const ended = ola;
+    const { sessions: [{ id }] } = await must(through, 'GET /api/sessions', ended);
+    await must(through, `DELETE /api/sessions/${id}`, ended);
+    ola = await signIn(through, 'ola');
+    await must(through, 'PUT /api/me/status', ola, { text: status });
+    await must(through, 'PATCH /api/me', ola, { name });
+    for (const node of cluster.nodes) {
+      const me = () => must(node, 'GET /api/me', ola);
+      await until(`${node.name} has the name`, async () => (await me()).name === name);
+      assert.equal((await me()).status, status);
+      assert.equal((await ask(node, 'GET /api/me', ended)).status, 401);
+    }
+  }
+
+  const allKnow = format => until(`all nodes know that all read format ${format}`, async () =>
+    (await Promise.all(cluster.nodes.map(node => node.status())))
+      .every(each => each.cluster.format_possible === format));
+
+  /* Makes a backup through an upgraded node, and gives it to the old release. */
+  async function restoreWithOld(name) {
+    const to = path.join(cluster.dir, name), file = `${to}.backup`;
+    await outputOf(cluster.cli(['backup', file, '-n', one.url]));
+    return spawnSync(old, ['restore', file, '--data-dir', to], { encoding: 'utf8' });
+  }
+
   async function change(node, program, whileStopped) {
     assert.equal(await node.stop(), 0, node.logTail());
     whileStopped?.();
@@ -114,6 +148,7 @@ describe('a rolling upgrade under load', needsOld, () => {
     await cluster.ready();
     const before = sent.length;
     await until('Kari goes on writing', () => sent.length > before + 3, 60_000);
+    if (oldFormat > 3) await changeAccount(node);
     await addAndCount();
   }
 
@@ -137,6 +172,16 @@ describe('a rolling upgrade under load', needsOld, () => {
   const addBot = name => ask(one, 'POST /api/bots', cluster.token(), { name });
   const invite = name => ask(one, 'POST /api/rooms', kari, { name, members: ['eve', 'ola'] });
 
+  async function reachLimits() {
+    const create = name => ask(one, 'POST /api/rooms', ola, { name });
+    // Each request waits for the store, so send most of them together.
+    for (let i = 0; i < 480; i += 8)
+      await Promise.all(Array.from({ length: 8 }, (_, j) => create(`project-${i + j}`)));
+    for (let i = 480; (await create(`project-${i}`)).status === 201;) assert.ok(++i <= 500);
+    await must(one, 'PATCH /api/rooms/project-7', ola, { archived: true });
+    for (let i = 0; i < 64; i++) assert.equal((await addBot(`bot-${i}`)).status, 201);
+  }
+
   before(async () => {
     cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] });
     [one, two, three] = cluster.nodes;
@@ -147,9 +192,7 @@ describe('a rolling upgrade under load', needsOld, () => {
     await must(one, 'POST /api/rooms', kari, { name: 'busy' });
     await must(one, 'POST /api/rooms', kari, { name: 'news', members: ['eve'] });
     await must(one, 'POST /api/rooms', eve, { name: 'questions' });
-    for (let i = 0; (await ask(one, 'POST /api/rooms', ola, { name: `project-${i}` })).status === 201;) assert.ok(++i <= 500);
-    await must(one, 'PATCH /api/rooms/project-7', ola, { archived: true });
-    for (let i = 0; i < 64; i++) assert.equal((await addBot(`bot-${i}`)).status, 201);
+    if (oldFormat === 3) await reachLimits();
     thread = await send(eve, 'questions', 'Who has the key?');
     await addAndCount();
     writing = keepWriting();
@@ -176,12 +219,22 @@ describe('a rolling upgrade under load', needsOld, () => {
       assert.ok(fs.existsSync(path.join(two.dataDir, 'projections')));
       execFileSync(old, ['verify', '--data-dir', two.dataDir], { stdio: 'pipe' });
     });
-    assert.deepEqual((await sameHistory()).filter(event => event.v > 3), []);
-    assert.deepEqual(formats(), [3, 3, 3]);
+    const { status, stderr } = await restoreWithOld('before');
+    assert.equal(status, 0, stderr);
+  });
+
+  test('finish-upgrade waits for that node, and names it', limit, async () => {
+    await allKnow(oldFormat);
+    await transferTo(cluster, one);
+    const { code, err } = await cluster.cli(['finish-upgrade', '-n', one.url]);
+    assert.equal(code, 1);
+    assert.match(err, new RegExp(`${two.name} has not reported .* format ${NEWEST_FORMAT}`));
+    assert.deepEqual((await sameHistory()).filter(event => event.v > oldFormat), []);
+    assert.deepEqual(formats(), Array(3).fill(oldFormat));
     await change(two, undefined);
   });
 
-  test('the sign-in rule and second factors wait for finish-upgrade', limit, async () => {
+  if (oldFormat === 3) test('the sign-in rule and second factors wait', limit, async () => {
     const { status, value } = await ask(two, 'POST /api/sign-in-rule', cluster.token(), { rule: 'second-factor', confirm: true });
     assert.deepEqual([status, value.error], [409, 'not_yet']);
     const guest = await new Guest(two).signIn('eve');
@@ -189,21 +242,27 @@ describe('a rolling upgrade under load', needsOld, () => {
     assert.match(guest.error, /finish-upgrade/);
   });
 
-  test('higher limits wait for finish-upgrade, and an error names who is in too many rooms', limit, async () => {
+  if (oldFormat === 3) test('higher limits wait, and an error names the person', limit, async () => {
     assert.equal((await addBot('one-more')).value.error, 'too_many');
     const { status, value } = await invite('party');
     assert.deepEqual([status, value.error], [409, 'too_many_memberships']);
     assert.match(value.message, /^@ola is in as many rooms as possible/);
+  });
 
-    await until('all nodes read the newest format', async () =>
-      (await Promise.all(cluster.nodes.map(node => node.status()))).every(each => each.cluster.format_possible === NEWEST_FORMAT));
+  test('finish-upgrade switches all nodes', limit, async () => {
+    await allKnow(NEWEST_FORMAT);
     await cluster.finishUpgrade();
+    assert.deepEqual(formats(), Array(3).fill(NEWEST_FORMAT));
+    await changeAccount(two);
+  });
+
+  if (oldFormat === 3) test('then the higher limits apply', limit, async () => {
     assert.equal((await addBot('one-more')).status, 201);
     assert.equal((await invite('party')).status, 201, 'no room was left behind, and the archived one does not count');
     assert.equal((await invite('afterparty')).status, 409);
   });
 
-  test('afterwards nothing is lost or doubled, and 0.3.0 rejects the directory', limit, async () => {
+  test(`afterwards nothing is lost or doubled, and ${release} rejects the data`, limit, async () => {
     await change(three, undefined);
     isWriting = false;
     await writing;
@@ -211,8 +270,15 @@ describe('a rolling upgrade under load', needsOld, () => {
     assert.deepEqual(events.filter(event => event.text.startsWith('message ')).map(event => event.text), sent);
     const first = events.findIndex(event => event.v === NEWEST_FORMAT);
     assert.ok(first > 0 && events.slice(first).every(event => event.v === NEWEST_FORMAT));
+    assert.match((await restoreWithOld('after')).stderr, /made by a newer Live Tea/);
     await three.stop();
+    await outputOf(run(['verify', '--data-dir', three.dataDir]));
     assert.equal(await Object.assign(three, { program: old }).start().end(), 3);
-    assert.match(three.log(), /has format 4, made by a newer Live Tea/);
+    assert.match(three.log(), new RegExp(`has format ${NEWEST_FORMAT}, made by a newer Live Tea`));
   });
-});
+}
+
+for (const [release, format] of [['0.3.0', 3], ['0.4.0', 4]]) {
+  describe(`a rolling upgrade from ${release} under load`, needs(release),
+    () => rollingUpgrade(release, format));
+}
