@@ -2092,7 +2092,7 @@ components:
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
         v:
           type: integer
-          x-extensible-enum: [3, 4]
+          x-extensible-enum: [3, 4, 5]
           description: The data format whose rules it follows (formats.md). Later releases add more
         removed: *removed
         hash:
@@ -2352,7 +2352,7 @@ components:
             format_waits_for:
               type: string
               nullable: true
-              description: A member that, as far as is known, cannot read a newer format
+              description: A member that, as far as is known, cannot read this node's newest format
             superseded_by:
               type: string
               nullable: true

@@ -9,6 +9,7 @@ import { Validator } from '@seriousme/openapi-schema-validator';
 import { parse, parseDocument, visit } from 'yaml';
 import { Cluster, top } from '../lib/cluster.mjs';
 import { png, upload as uploadFile } from '../lib/files.mjs';
+import { NEWEST_FORMAT } from '../lib/formats.mjs';
 import { transferTo } from '../lib/members.mjs';
 import { Description } from '../lib/openapi.mjs';
 import { Page } from '../lib/phoenix.mjs';
@@ -36,6 +37,7 @@ test('it names each type of event, and allows those of later releases', () => {
   const { type, v } = api.whole.components.schemas.Event.properties;
   const table = fs.readFileSync(path.join(top, 'src/chat/kinds.h'), 'utf8');
   assert.deepEqual([type.enum, v.enum], [undefined, undefined]);
+  assert.equal(v['x-extensible-enum'].at(-1), NEWEST_FORMAT);
   assert.deepEqual(['message_sent', ...type['x-extensible-enum']],
     [...table.matchAll(/X\(EVENT_\w+, "(\w+)"/g)].map(([, name]) => name));
 });
