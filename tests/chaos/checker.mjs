@@ -58,8 +58,6 @@ export const errorNames = {
 };
 
 const RECOVERY_MAX_MS = 10_000;
-// A page of release 0.3.0 tries the nodes' addresses in turn, with up to 7.5 s between two.
-const OLD_PAGE_MAX_MS = 60_000;
 export const buckets = [50, 100, 250, 500, 1000, 2000, 5000, 10_000];
 
 const quantile = (sorted, q) => (sorted.length === 0 ? 0 : sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]);
@@ -239,7 +237,7 @@ function firstAfter(commands, since, until = Infinity) {
   return { first, bySub };
 }
 
-function checkTimes(history, commands, { limit, pageLimit }, fail) {
+function checkTimes(history, commands, limit, fail) {
   const faults = history.filter(record => record.op === 'nemesis');
   const subs = new Set(commands.map(command => command.sub));
   const recoveries = [];
@@ -262,7 +260,7 @@ function checkTimes(history, commands, { limit, pageLimit }, fail) {
     const { bySub } = firstAfter(commands, healed.t);
     for (const sub of subs) {
       const ms = bySub.get(sub) ?? Infinity;
-      if (ms > (sub[0] === 'r' ? pageLimit : limit)) fail('NO_RECOVERY', `${sub} got nothing accepted for ${Math.round(ms)} ms after the last fault`);
+      if (ms > limit) fail('NO_RECOVERY', `${sub} got nothing accepted for ${Math.round(ms)} ms after the last fault`);
     }
   }
   const acks = commands.filter(command => command.isAcked).map(command => command.ackedAt).sort((a, b) => a - b);
@@ -272,7 +270,7 @@ function checkTimes(history, commands, { limit, pageLimit }, fail) {
 
 /* Returns {errors: [{name, text}], counts: {NAME: n}, stats}. Without `isTimed`, for busy machines,
  * late answers are allowed, but missing ones are not. */
-export function check(history, { isTimed = true, hasOldPages = false } = {}) {
+export function check(history, { isTimed = true } = {}) {
   const errors = [], counts = {};
   const fail = (name, text) => {
     counts[name] = (counts[name] ?? 0) + 1;
@@ -294,8 +292,7 @@ export function check(history, { isTimed = true, hasOldPages = false } = {}) {
   }
   const all = [...commands.values()];
   const limit = isTimed ? RECOVERY_MAX_MS : Number.MAX_VALUE;
-  const pageLimit = hasOldPages ? Math.max(limit, OLD_PAGE_MAX_MS) : limit;
-  const { recoveries, silence } = checkTimes(history, all, { limit, pageLimit }, fail);
+  const { recoveries, silence } = checkTimes(history, all, limit, fail);
 
   const acked = all.filter(command => command.isAcked);
   const refused = all.filter(command => command.isRefused);

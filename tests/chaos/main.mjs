@@ -29,7 +29,7 @@ const UPLOAD_EVERY_MS = 500; // for each node
 const CALM_MS = 3000;
 const CLIENTS_A_NODE = 2;
 const MEMORY_EVERY_MS = 60_000;
-const OLD_FORMAT = 3; // of release 0.3.0
+const OLD_FORMAT = 4; // of release 0.4.0
 const rooms = ['tea', 'coffee'];
 process.setMaxListeners(32); // each disk has a listener for the exit
 
@@ -218,7 +218,7 @@ async function runSeed(seed, options, isApart) {
       history.records.push(...records);
     }, error => problems.push(`files: ${error.message}`));
     for (const { node, code, signal } of cluster.deaths) problems.push(`${node} ended by itself with ${code ?? signal}`);
-    const result = check(seen, { isTimed: !options.isShort, hasOldPages: options.isMixed });
+    const result = check(seen, { isTimed: !options.isShort });
     const complaints = cluster.nodes.flatMap(node => node.log().match(/ERROR: (Address|Thread|Leak|Undefined)\w*Sanitizer.*|runtime error: .*/g) ?? []);
     for (const complaint of new Set(complaints)) problems.push(`a sanitizer reported: ${complaint}`);
     const digests = histories.filter(Boolean).map(events => events.at(-1)?.digest);
