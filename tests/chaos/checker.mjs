@@ -260,7 +260,9 @@ function checkTimes(history, commands, limit, fail) {
     const { bySub } = firstAfter(commands, healed.t);
     for (const sub of subs) {
       const ms = bySub.get(sub) ?? Infinity;
-      if (ms > limit) fail('NO_RECOVERY', `${sub} got nothing accepted for ${Math.round(ms)} ms after the last fault`);
+      if (ms <= limit) continue;
+      fail('NO_RECOVERY',
+        `${sub} got nothing accepted for ${Math.round(ms)} ms after the last fault`);
     }
   }
   const acks = commands.filter(command => command.isAcked).map(command => command.ackedAt).sort((a, b) => a - b);

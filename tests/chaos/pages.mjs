@@ -3,7 +3,7 @@
 // any client's; `problemsAtTheEnd` judges what the pages show.
 import { isDeepStrictEqual } from 'node:util';
 import { Browser } from '../lib/browser.mjs';
-import { positionsOf } from '../lib/read_positions.mjs';
+import { positionsOf, roomKey } from '../lib/read_positions.mjs';
 import { countUnread } from '../lib/unread_oracle.mjs';
 import { pause, until } from '../lib/wait.mjs';
 
@@ -126,7 +126,9 @@ export class Pages {
       throw new Error(`it shows ${numbers}, not ${newest}`);
     }
     const counts = countUnread(rooms, name, markerAt);
-    const right = pageRooms.map(key => ({ room: key, isBold: counts[key]?.messages > 0,
+    // Without a marker, a visitor has unread messages only from the first mention on.
+    const isBold = key => counts[key]?.[markerAt(roomKey(key)) > 0 ? 'messages' : 'mentions'] > 0;
+    const right = pageRooms.map(key => ({ room: key, isBold: isBold(key),
       mentions: Math.min(BADGE_MAX, counts[key]?.mentions ?? 0) }));
     if (!isDeepStrictEqual(marks, right))
       throw new Error(`${node} shows ${JSON.stringify(marks)}, not ${JSON.stringify(right)}`);

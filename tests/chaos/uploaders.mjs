@@ -97,7 +97,12 @@ export async function filesAtTheEnd(cluster, history, events, uploader) {
   };
   const isSettled = ({ held, strays }) => strays.length === 0 && sent.every(({ number, count }) => held[number] === (removed.has(number) ? 0 : count));
 
-  if (cluster.hasFakeTime) for (const node of cluster.nodes) node.setClock(4 * 86_400);
+  // After a jump of more than a day, a node would delete nothing. So four days pass in steps.
+  for (let hours = 20; cluster.hasFakeTime && hours <= 100; hours += 20) {
+    for (const node of cluster.nodes) node.setClock(hours * 3600);
+    await wakeCollectors(uploader);
+    await pause(1000); // libfaketime caches the offset for a second
+  }
   for (let tries = 0; tries < 15 && !cluster.nodes.map(diskOf).every(isSettled); tries++) await wakeCollectors(uploader);
   // The disks come first, because a node fetches a file when somebody reads it.
   const records = cluster.nodes.map(node => ({ op: 'files', n: node.number, ...diskOf(node), read: {} }));
