@@ -242,7 +242,7 @@ function rollingUpgrade(release, oldFormat) {
     assert.match(guest.error, /finish-upgrade/);
   });
 
-  if (oldFormat === 3) test('higher limits wait, and an error names the person', limit, async () => {
+  if (oldFormat === 3) test('higher limits wait; the error names the person', limit, async () => {
     assert.equal((await addBot('one-more')).value.error, 'too_many');
     const { status, value } = await invite('party');
     assert.deepEqual([status, value.error], [409, 'too_many_memberships']);
@@ -262,7 +262,7 @@ function rollingUpgrade(release, oldFormat) {
     assert.equal((await invite('afterparty')).status, 409);
   });
 
-  test(`afterwards nothing is lost or doubled, and ${release} rejects the data`, limit, async () => {
+  test(`then nothing is lost or doubled, and ${release} rejects the data`, limit, async () => {
     await change(three, undefined);
     isWriting = false;
     await writing;
