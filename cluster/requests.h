@@ -6,7 +6,7 @@
 #include "chat/chat.h"
 
 enum response_kind {
-    RESPONSE_ACCEPTED,    /* applied here: `number`, `index` and `at_ms` are set */
+    RESPONSE_ACCEPTED,    /* applied here: `number`, `index`, `at_ms` and `ts_us` are set */
     RESPONSE_REJECTED,    /* not in the log, and never will be: see `rejection` */
     RESPONSE_UNKNOWN,     /* may be in the log, or get there later */
     RESPONSE_SEARCH_AGAIN /* search the store, then send it again with a newer unseen_up_to */
@@ -17,7 +17,7 @@ struct command_response {
     enum chat_rejection rejection;
     uint32_t wait_ms; /* for the rejection too_fast: when to try again */
     uint64_t number, index;
-    int64_t at_ms;
+    int64_t at_ms, ts_us;
 };
 
 struct command_request {

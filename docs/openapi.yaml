@@ -2100,6 +2100,10 @@ components:
           pattern: '^[0-9a-f]{32}$'
           description: What the digest covers instead of a removed text
         mentions: *mentions
+        ts_offset:
+          type: integer
+          minimum: 1
+          description: Keeps each `ts` of Slack's Web API unique and stable. The digest covers it
         mention_list:
           type: string
           pattern: '^[0-9a-f]+$'

@@ -3,6 +3,7 @@
 #include <utlist.h>
 
 #include "base/mem.h"
+#include "chat/ts.h"
 
 enum request_state {
     REQUEST_NEW,    /* never sent */
@@ -273,7 +274,8 @@ void forward_applied(struct forward *forward, const struct command_id *id,
     struct command_response given = {.kind = RESPONSE_ACCEPTED,
                                      .number = event->number,
                                      .index = event->index,
-                                     .at_ms = event->at_ms};
+                                     .at_ms = event->at_ms,
+                                     .ts_us = ts_of(event)};
     switch (outcome) {
     case CHAT_APPLIED:
         /* Another client may have used the id for another message at the same time. */

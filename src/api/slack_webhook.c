@@ -9,6 +9,7 @@
  */
 #include "api/access.h"
 #include "api/slack/channel.h"
+#include "api/slack/lookup.h"
 #include "api/slack/post.h"
 #include "api/slack_body.h"
 #include "base/json.h"

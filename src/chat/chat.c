@@ -15,6 +15,7 @@
 #include "chat/message_rules.h"
 #include "chat/permissions.h"
 #include "chat/room_rules.h"
+#include "chat/ts.h"
 
 static_assert(sizeof(((struct chat_room *)NULL)->name) == ROOM_MAX, "a room's name fits");
 
@@ -407,6 +408,12 @@ static void update_room(struct chat *chat, const struct event *event)
     if (is_new || has_new_state) chat_update_catalog(chat);
 }
 
+static void raise_next_ts(struct chat *chat, const struct event *event)
+{
+    int64_t next_us = ts_after(event);
+    if (next_us > chat->next_ts_us) chat->next_ts_us = next_us;
+}
+
 /* Updates the state after an event, which this node or another one has made. */
 static void take_up(struct chat *chat, const struct event *event)
 {
@@ -422,6 +429,7 @@ static void take_up(struct chat *chat, const struct event *event)
     }
     if (event->files.len > 0) chat->last_files = event->number;
     if (bot_rooms_may_change(event)) chat->last_naming = event->number;
+    raise_next_ts(chat, event);
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -475,6 +483,7 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
     event->version = command->format == FORMAT_NAMED_VERSION && !may_be_v3(event) ? FORMAT_SALTED
                                                                                   : command->format;
     if (is_message(event)) event->run = run_of(room, event);
+    ts_assign(event, chat->next_ts_us);
     event_digest(&event->digest, &chat->digest, event);
     take_up(chat, event);
 }
@@ -619,6 +628,7 @@ void chat_restore_event(struct chat *chat, const struct event *event)
     if (chat->window.first > chat->window.last) dedup_reset(&chat->window, event->number);
     dedup_add(&chat->window, event->number, &event->id, event_content(event));
     message_remember_change(chat, event);
+    raise_next_ts(chat, event);
 }
 
 void chat_restore(struct chat *chat, uint64_t number, uint64_t index, int64_t at_ms,

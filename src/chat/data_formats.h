@@ -33,6 +33,7 @@ enum {
     FORMAT_KEPT_CREDENTIALS = 5, /* an event's time, which may be wrong, drops no credential */
     FORMAT_REFUSALS = 5,         /* an account records that the provider has refused it */
     FORMAT_GUARDED_RULE = 5, /* every node checks that only the operator lowers the sign-in rule */
+    FORMAT_TS = 5,           /* a message's ts does not depend on its number (ts.h) */
 
     DATA_FORMAT_NEWEST = 5
 };

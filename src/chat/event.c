@@ -7,6 +7,7 @@
 #include "base/crypto.h"
 #include "base/little_endian.h"
 #include "chat/packing.h"
+#include "chat/ts.h"
 
 enum {
     EVENT_PLAIN = 1, /* versions */
@@ -65,6 +66,7 @@ static uint32_t version_of(const struct event *event)
 uint32_t event_format(const struct event *event)
 {
     uint32_t version = version_of(event), format = event_kinds[event->kind].format;
+    if (event->ts_offset != 0 && format < FORMAT_TS) format = FORMAT_TS;
     return version > format ? version : format;
 }
 
@@ -87,6 +89,19 @@ static void pack_body(msgpack_packer *packer, const struct event *event)
     }
     pack_list(packer, "files", event->files);
     pack_list(packer, "mentions", event->mentions);
+}
+
+/* The offset is not a separate member, because event_peek_has_subject counts the members. */
+static void pack_times(msgpack_packer *packer, const struct event *event)
+{
+    if (event->ts_offset == 0) {
+        pack_u64(packer, "at_ms", (uint64_t)event->at_ms);
+        return;
+    }
+    pack_key(packer, "times");
+    msgpack_pack_array(packer, 2);
+    msgpack_pack_uint64(packer, (uint64_t)event->at_ms);
+    msgpack_pack_uint64(packer, event->ts_offset);
 }
 
 struct shared *event_encode(const struct event *event)
@@ -121,7 +136,7 @@ struct shared *event_encode(const struct event *event)
     pack_member_sixteen(&packer, "sender_id", event->sender_id.bytes);
     pack_member_text(&packer, "sender", event->sender);
     pack_body(&packer, event);
-    pack_u64(&packer, "at_ms", (uint64_t)event->at_ms);
+    pack_times(&packer, event);
     pack_u64(&packer, "previous_at_ms", (uint64_t)event->previous_at_ms);
     pack_u64(&packer, "run", event->run);
     if (has_account)
@@ -164,6 +179,18 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
     if (!mentions_are_lawful(event->mentions, event->kind, event->body)) fail(cursor, "mentions");
 }
 
+static void take_times(struct cursor *cursor, struct event *event)
+{
+    if (!has_key(cursor, "times")) {
+        event->at_ms = take_at_ms(cursor, take_key(cursor, "at_ms"));
+        return;
+    }
+    take_array(cursor, 2, take_key(cursor, "times"));
+    event->at_ms = take_at_ms(cursor, "at_ms");
+    event->ts_offset = take_u64(cursor, "ts_offset");
+    if (event->ts_offset == 0 || !ts_is_lawful(event)) fail(cursor, "ts_offset");
+}
+
 static void take_thread(struct cursor *cursor, struct event *event)
 {
     event->thread = take_u64(cursor, take_key(cursor, "thread"));
@@ -194,7 +221,7 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
     bool has_about = version >= EVENT_SALTED && members == EVENT_MEMBERS + 1;
     if (!has_about && (members != EVENT_MEMBERS || is_account_kind(event->kind)))
         fail(cursor, "members");
-    event->at_ms = take_at_ms(cursor, take_key(cursor, "at_ms"));
+    take_times(cursor, event);
     event->previous_at_ms = take_at_ms(cursor, take_key(cursor, "previous_at_ms"));
     uint64_t run = take_u64(cursor, take_key(cursor, "run"));
     if (run >= RUN_MAX) fail(cursor, "run");
@@ -357,6 +384,9 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
     little_store(thread + 6, event->thread, 8);
     thread[14] = event->is_broadcast ? 1 : 0;
 
+    char ts[2 + 8] = "ts";
+    little_store(ts + 2, event->ts_offset, 8);
+
     char text_len[8];
     little_store(text_len, event->body.len, sizeof text_len);
     struct slice prefix = {NULL, 0};
@@ -380,6 +410,7 @@ void event_digest(struct digest *out, const struct digest *previous, const struc
         slice_make(&event->account, is_account_kind(event->kind) ? sizeof event->account : 0),
         slice_make(thread, event->thread == 0 ? 0 : sizeof thread),
         slice_from(event->is_imported ? "imported" : NULL),
+        slice_make(ts, event->ts_offset == 0 ? 0 : sizeof ts),
     };
     hash(out, parts, sizeof parts / sizeof parts[0]);
 }

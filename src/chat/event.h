@@ -27,6 +27,8 @@
  *                             erased with the body
  *   mentions         bin      the same from version 4 on: a list (mentions.h)
  *   at_ms            uint     the command's time, or the previous event's if that is later
+ *   or times         array    at_ms and ts_offset (ts.h), if that is not 0. Only from data format 5
+ *                             on, where an import also adds it to messages of older versions
  *   previous_at_ms   uint     time of the previous message in the room, not counting those that
  *                             are only in a thread; 0 = there is none
  *   run              uint     messages directly before it under the same heading, below RUN_MAX
@@ -58,6 +60,8 @@
  * can guess the text from its hash. The digest of an erased event of version 1 cannot be computed,
  * but message_removed contains it. `index` is left out because it differs in a restored history.
  *
+ * If ts_offset is not 0, the hashed bytes of any version end with "ts" and ts_offset u64.
+ *
  * Decoding checks every length, number and text before it uses them. Pure.
  */
 #pragma once
@@ -81,7 +85,8 @@ struct event {
     struct command_id id;
     int64_t at_ms;
     int64_t previous_at_ms;
-    uint32_t run; /* 0 = it is shown with a heading */
+    uint64_t ts_offset; /* see ts.h */
+    uint32_t run;       /* 0 = it is shown with a heading */
     struct digest digest;
 
     struct slice body;       /* empty if it was erased */
@@ -183,7 +188,7 @@ static inline struct wording event_wording(const struct event *event)
 /* The largest size of an encoded event. */
 enum {
     EVENT_BYTES_MAX =
-        CHAT_TEXT_MAX + FILE_LIST_MAX + MENTION_LIST_MAX + ROOM_MAX + NAME_MAX_BYTES + 376
+        CHAT_TEXT_MAX + FILE_LIST_MAX + MENTION_LIST_MAX + ROOM_MAX + NAME_MAX_BYTES + 386
 };
 
 struct shared *event_encode(const struct event *event);

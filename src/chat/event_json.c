@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/changes.h"
+#include "chat/ts.h"
 
 /* The member for event.about. */
 static const char *about_key(enum event_kind kind)
@@ -105,6 +106,7 @@ void event_json_add_line(struct buf *out, const struct event *event,
     if (accounts == NULL && event->mentions.len > 0)
         json_add_hex(out, "mention_list", event->mentions.at, event->mentions.len);
     if (event->version >= FORMAT_NAMED_VERSION) json_add_u64(out, "v", event->version);
+    if (event->ts_offset != 0) json_add_u64(out, "ts_offset", event->ts_offset);
     if (!has_body) {
         struct digest hash;
         event_body_hash(&hash, event);
@@ -187,6 +189,12 @@ static bool take_version(const struct json *json, struct event *event)
     return has_salt && is_version_lawful(event);
 }
 
+static bool take_ts_offset(const struct json *json, struct event *event)
+{
+    return json_get(json, "ts_offset") == NULL ||
+           (take_number(json, "ts_offset", &event->ts_offset) && ts_is_lawful(event));
+}
+
 /* Appends the list to `lists`, which has the event's files. */
 static bool take_mentions(const struct json *json, struct event *event, struct buf *lists)
 {
@@ -230,6 +238,7 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
     if (event->salt.is_set && !take_hex(json, "salt", event->salt.bytes)) return "salt";
     if (!take_hash(json, event)) return "hash";
     if (!take_version(json, event)) return "v";
+    if (!take_ts_offset(json, event)) return "ts_offset";
     if (!take_mentions(json, event, lists)) return "mention_list";
     if (!take_hex(json, "digest", event->digest.bytes)) return "digest";
     return NULL;

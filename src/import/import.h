@@ -121,6 +121,7 @@ struct import {
     struct chat *chat;     /* takes the next event: first past.chat, then that of the new history */
     struct data_files files;
     int64_t at_ms;           /* the time of the next command */
+    int64_t ts_us;           /* the ts of the next message */
     uint64_t last_number;    /* of the complete new history */
     int failure;             /* the first error while writing; nothing is written after it */
     struct table copies;     /* how often each file was stored */

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "chat/ts.h"
 #include "import/import.h"
 #include "store/read_markers.h"
 
@@ -35,10 +36,19 @@ static int on_event(void *owner, const struct event *event, struct shared *bytes
     if (event->thread != 0) past->rows[event->thread].replies++;
     past->messages = mem_room(past->messages, past->messages_count, &past->messages_size,
                               sizeof *past->messages);
+    past->used_ts =
+        mem_room(past->used_ts, past->messages_count, &past->used_ts_size, sizeof *past->used_ts);
+    past->used_ts[past->messages_count] = ts_of(event);
     struct past_message *message = &past->messages[past->messages_count++];
     *message = (struct past_message){.id = event->id, .number = event->number};
     room_key_of(&message->room, event->room);
     return 0;
+}
+
+static int compare_ts(const void *left, const void *right)
+{
+    const int64_t *a = left, *b = right;
+    return (*a > *b) - (*a < *b);
 }
 
 int past_open(struct import *import)
@@ -66,8 +76,10 @@ int past_open(struct import *import)
     if (rv == 0) rv = backup_read(backup, &import->progress);
     progress_end(&import->progress);
     if (rv != 0) return rv;
-    if (past->messages_count > 0)
+    if (past->messages_count > 0) {
         qsort(past->messages, past->messages_count, sizeof *past->messages, id_compare);
+        qsort(past->used_ts, past->messages_count, sizeof *past->used_ts, compare_ts);
+    }
     if (import->now_ms < past->chat.at_ms) import->now_ms = past->chat.at_ms;
     import->at_ms = import->now_ms;
     past->had_accounts = accounts_enabled(past->chat.accounts);
@@ -83,6 +95,7 @@ void past_close(struct past *past)
     buf_close(&past->added);
     mem_free(past->rows);
     mem_free(past->messages);
+    mem_free(past->used_ts);
 }
 
 uint64_t past_find(const struct past *past, const struct command_id *id)
@@ -91,6 +104,12 @@ uint64_t past_find(const struct past *past, const struct command_id *id)
     const struct past_message *found =
         bsearch(id, past->messages, past->messages_count, sizeof *found, id_compare);
     return found == NULL ? 0 : found->number;
+}
+
+bool past_has_ts(const struct past *past, int64_t ts_us)
+{
+    return past->messages_count > 0 &&
+           bsearch(&ts_us, past->used_ts, past->messages_count, sizeof ts_us, compare_ts) != NULL;
 }
 
 bool past_get(struct import *import, uint64_t number, struct event *event, struct buf *bytes)
@@ -129,6 +148,7 @@ void past_copy(struct import *import, int64_t until_ms)
         if (past->first_new == 0 && import->chat->number != past->copied)
             past->first_new = event.number;
         if (past->first_new != 0) renumber_event(import, &event, &body, &mentions);
+        ts_keep(&event, import->chat->number + 1);
         if (!writer_append(import, &event) && import->failure == 0) import->failure = ERR_DATA;
         struct past_row *row = &past->rows[++past->copied];
         row->number = event.number;

@@ -345,6 +345,27 @@ static struct slice next_files(struct slice *rest)
     return slice_first(all, all.len - rest->len);
 }
 
+/* Does the ts mean another message, in the chat or in the message's channel in Slack? */
+static bool is_ts_taken(const struct import *import, const struct message *message, int64_t ts_us)
+{
+    struct spool_item other = {.at_us = ts_us, .room = message->item->room, .kind = SPOOL_MESSAGE};
+    struct command_id id;
+    if (past_has_ts(&import->past, ts_us)) return true;
+    if (ts_us == message->item->at_us) return false;
+    make_id(&id, &(struct message){.item = &other, .room = message->room}, 0);
+    return spool_find(&import->spool, other) != NULL || past_find(&import->past, &id) != 0;
+}
+
+/* A message keeps its ts from Slack, or else gets the next free one. */
+static int64_t choose_ts(const struct import *import, const struct message *message)
+{
+    int64_t ts_us = import->at_ms * 1000 + message->item->at_us % 1000;
+    if (ts_us < import->chat->next_ts_us) ts_us = import->chat->next_ts_us;
+    while (is_ts_taken(import, message, ts_us))
+        ts_us++;
+    return ts_us;
+}
+
 /* A reply whose thread is missing or full begins a new one. */
 static bool send_part(struct replay *replay, const struct message *message, struct command *command,
                       uint64_t *thread, struct event *sent)
@@ -353,6 +374,7 @@ static bool send_part(struct replay *replay, const struct message *message, stru
         command->thread = *thread / THREAD_UNIT;
     command->is_broadcast = command->thread != 0 && (message->flags & IS_BROADCAST) != 0;
     writer_enable_accounts(replay->import); /* the past may do so only later */
+    replay->import->ts_us = choose_ts(replay->import, message);
     bool is_sent = writer_send(replay->import, message->author, command, sent);
     uploads_settle(replay->import, message->item, command->files, is_sent ? &command->id : NULL);
     if (is_sent && thread != NULL)

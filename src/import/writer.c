@@ -6,6 +6,7 @@
  */
 #include "chat/markup/people.h"
 #include "chat/permissions.h"
+#include "chat/ts.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
 
@@ -77,6 +78,7 @@ bool writer_send(struct import *import, const struct person *sender, struct comm
                             .files = command->files,
                             .mentions = buf_slice(&mentions),
                             .salt.is_set = true};
+    ts_assign(event, is_message(event) ? import->ts_us : import->chat->next_ts_us);
     crypto_random(event->salt.bytes, sizeof event->salt.bytes);
     bool is_written = writer_append(import, event);
     event->mentions = slice_of(""); /* the list ends with this call */

@@ -113,7 +113,8 @@ describe('the API', () => {
     const events = await node.events({ upTo: number });
     assert.deepEqual(events.map(event => event.number), events.map((_, i) => i + 1));
     const last = events.at(-1);
-    assert.deepEqual(Object.keys(last).sort(), ['at', 'digest', 'id', 'index', 'number', 'room', 'salt', 'sender', 'sender_id', 'seq', 'text', 'v'].sort());
+    assert.deepEqual(Object.keys(last).filter(key => key !== 'ts_offset').sort(),
+      ['at', 'digest', 'id', 'index', 'number', 'room', 'salt', 'sender', 'sender_id', 'seq', 'text', 'v'].sort());
     assert.equal(last.text, 'line\nbreak "quoted" \\ 🍵 \u2028');
     assert.match(last.digest, /^[0-9a-f]{32,}$/);
     assert.equal(new Set(events.map(event => event.digest)).size, events.length);

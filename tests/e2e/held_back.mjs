@@ -94,7 +94,7 @@ test('conversations.history takes it as a bound', limit, async () => {
   // Later calls need not wait for all events to find the room.
   for (const text of ['one', 'two']) assert.ok((await slack('chat.postMessage', { channel: 'quiet', text })).ok);
   const first = await heldBack(), second = await heldBack();
-  const oldest = `${Math.floor(Date.parse(first.at) / 1000)}.${String(first.number).padStart(6, '0')}`;
+  const oldest = (Date.parse(first.at) / 1000).toFixed(6);
   const { messages } = await slack('conversations.history', { channel: 'quiet', oldest });
   const texts = messages.map(one => one.text);
   assert.deepEqual([first, second].map(({ text }) => texts.includes(text)), [false, true]);

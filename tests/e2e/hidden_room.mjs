@@ -87,7 +87,7 @@ before(async () => {
     room.number = (await sendFiles(node, room.key, { 'classified.txt': 'classified' }, { token, text: 'needle classified first' })).number;
   for (const room of rooms) {
     const { at } = await must(node, `GET /api/rooms/${room.key}/messages/${room.number}`, insider.token);
-    room.ts = `${Math.floor(Date.parse(at) / 1000)}.${String(room.number).padStart(6, '0')}`;
+    room.ts = (Date.parse(at) / 1000).toFixed(6);
   }
   await writeEverywhere();
   await until('the former member has a mention there', async () => /classified/.test((await former.guest.open('/-/mentions')).html));

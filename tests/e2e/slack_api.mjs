@@ -64,7 +64,8 @@ test('@slack/web-api posts, replies, updates, reacts, links and deletes', limit,
   const { channel, ts, message } = await slack.chat.postMessage({ channel: '#ops', text: '*Deploying* 50% & more', username: 'Argo' });
   assert.deepEqual([channel, message.ts], ['ops', ts]);
   const [first] = await expectTexts('ops', ['**Argo**\n**Deploying** 50% & more']);
-  assert.equal(ts, `${Math.floor(Date.parse(first.at) / 1000)}.${String(first.number).padStart(6, '0')}`);
+  assert.match(ts, /^\d+\.\d{6}$/);
+  assert.equal(ts.slice(0, -3), (Date.parse(first.at) / 1000).toFixed(3));
   const reply = await slack.chat.postMessage({ channel, thread_ts: ts, text: 'step 1' });
   await slack.chat.postMessage({ channel, thread_ts: reply.ts, reply_broadcast: true, text: 'x', blocks: [{ type: 'section', text: { type: 'mrkdwn', text: 'step 2' } }] });
   await slack.chat.update({ channel, ts, attachments: [{ color: 'good', text: 'Deployed', fallback: 'Deployed' }] });
@@ -94,7 +95,8 @@ test('a long text becomes several messages, and the ts is that of the first', li
   const text = Array.from({ length: 2000 }, (_, i) => `слово${i}`).join(' ');
   const { ts } = await slack.chat.postMessage({ channel: 'long', text });
   const [first] = await expectIn('long', parts => assert.equal(parts.map(one => one.text.trim()).join(' '), text));
-  assert.equal(Number(ts.split('.')[1]), first.number);
+  const { permalink } = await slack.chat.getPermalink({ channel: 'long', message_ts: ts });
+  assert.equal(Number(permalink.split('/').at(-1)), first.number);
 });
 
 test('an update and a removal cover all messages of a long text, and no others', limit, async () => {
@@ -128,7 +130,7 @@ test('conversations.history and .replies page, and take oldest, latest and inclu
   assert.deepEqual(textsOf(await reader.conversations.replies({ channel, ts: stamps[1], oldest: replies[1].ts })), ['1', 'c', 'd']);
   assert.deepEqual(textsOf(await reader.conversations.replies({ channel, ts: stamps[1], latest: replies[1].ts })), ['1', 'a']);
 
-  const plus = (ts, step) => ts.replace(/\d+$/, digits => String(Number(digits) + step).padStart(6, '0'));
+  const plus = (ts, step) => String(Number(ts.replace('.', '')) + step).replace(/\d{6}$/, '.$&');
   const range = { oldest: stamps[2], latest: stamps[5] }, now = Date.now() / 1000;
   for (const [bounds, expected] of [[range, '43'], [{ ...range, inclusive: true }, '5432'], [{ oldest: plus(stamps[6], 1) }, ''],
     [{ latest: plus(stamps[0], -1) }, ''], [{ oldest: '0', latest: now + 60 }, '6543210'], [{ oldest: now + 60 }, ''], [{ latest: '1' }, '']])

@@ -19,7 +19,8 @@ function digestOf(event, previous) {
   const about = event.about ?? event.reply_to;
   return hash(event.v ? `livetea event ${event.v}\n` : 'livetea event\n', hex(previous), u64(event.number), sized(event.room), u64(event.seq),
     hex(event.sender_id), sized(event.sender), event.hash ? hex(event.hash) : bodyHash(event), event.type ?? 'message_sent',
-    u64(Date.parse(event.at)), hex(event.id), about ? u64(about) : '', hex(event.account)).toString('hex');
+    u64(Date.parse(event.at)), hex(event.id), about ? u64(about) : '', hex(event.account),
+    ...event.ts_offset ? ['ts', u64(event.ts_offset)] : []).toString('hex');
 }
 
 /* Moves all events of a one-node cluster `ms` into the past, by an export and an import. Starts the

@@ -112,6 +112,7 @@ static void the_largest_event_fits(void **state)
     memset(text, 'x', CHAT_TEXT_MAX);
     struct event event = an_event(SALTED);
     event.number = event.seq = UINT64_MAX;
+    event.ts_offset = UINT64_MAX - 1;
     event.at_ms = event.previous_at_ms = AT_MS_MAX;
     event.body = slice_make(text, CHAT_TEXT_MAX);
     event.room = slice_make(text, ROOM_MAX);
@@ -248,11 +249,11 @@ static void change_each_part(enum form form)
     struct event event = an_event(form);
     event_digest(&before, &previous, &event);
 
-    struct event changed[11];
-    const bool is_in[11] = {true,          true, true, true,  form != ERASED,
-                            true,          true, true, false, event.salt.is_set,
-                            form == ERASED};
-    for (size_t i = 0; i < 11; i++)
+    struct event changed[12];
+    const bool is_in[12] = {true,           true, true, true,  form != ERASED,
+                            true,           true, true, false, event.salt.is_set,
+                            form == ERASED, true};
+    for (size_t i = 0; i < 12; i++)
         changed[i] = event;
     changed[0].number++;
     changed[1].seq++;
@@ -265,7 +266,8 @@ static void change_each_part(enum form form)
     changed[8].index++;
     changed[9].salt.bytes[15]++;
     changed[10].body_hash.bytes[15]++;
-    for (size_t i = 0; i < 11; i++) {
+    changed[11].ts_offset++;
+    for (size_t i = 0; i < 12; i++) {
         event_digest(&after, &previous, &changed[i]);
         assert_true((memcmp(&before, &after, sizeof before) != 0) == is_in[i]);
     }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "api/slack/channel.h"
+#include "api/slack/lookup.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
@@ -169,8 +170,9 @@ void call_add_room(struct slack_call *call)
     json_add_text(call->answer, "channel", is_imported || is_taken ? typed : key);
 }
 
-void call_add_ts(struct slack_call *call, const char *key, uint64_t number, int64_t at_ms)
+void call_add_ts(struct slack_call *call, const char *key, int64_t ts_us)
 {
     json_add_key(call->answer, key);
-    buf_printf(call->answer, "\"%" PRId64 ".%06" PRIu64 "\"", at_ms / 1000, number % TS_NUMBERS);
+    buf_printf(call->answer, "\"%" PRId64 ".%06" PRId64 "\"", ts_us / TS_PER_SECOND,
+               ts_us % TS_PER_SECOND);
 }

@@ -53,4 +53,4 @@ bool call_find_place(struct slack_call *call, const char *name);
 
 /* Adds "channel": the room's key, or its id from Slack if the caller has used that. */
 void call_add_room(struct slack_call *call);
-void call_add_ts(struct slack_call *call, const char *key, uint64_t number, int64_t at_ms);
+void call_add_ts(struct slack_call *call, const char *key, int64_t ts_us);

@@ -34,14 +34,14 @@ static void begin_message(struct slack_call *call)
 
 /* ---- chat.postMessage ---- */
 
-static void respond_posted(struct slack_call *call, int64_t at_ms)
+static void respond_posted(struct slack_call *call, int64_t ts_us)
 {
     begin_message(call);
     if (call->post.parent != 0)
         json_add_text(call->answer, "thread_ts", call_text(call, "thread_ts"));
-    call_add_ts(call, "ts", call->number, at_ms);
+    call_add_ts(call, "ts", ts_us);
     buf_add_char(call->answer, '}');
-    call_add_ts(call, "ts", call->number, at_ms);
+    call_add_ts(call, "ts", ts_us);
     call_ok(call);
 }
 
@@ -51,7 +51,7 @@ static void on_stored(void *owner, int status)
     struct event head;
     (void)status;
     if (post_read(&call->post, call->number, &head))
-        respond_posted(call, head.at_ms);
+        respond_posted(call, ts_of(&head));
     else /* with status 200, so that the client does not send it again */
         call_fail(call, "internal_error", "The message was sent, but its ts is not known.");
 }
@@ -63,8 +63,8 @@ static void on_posted(void *owner, const struct outcome *outcome)
     if (outcome->status != 0)
         call_end(call, outcome);
     else if (outcome->index != 0)
-        respond_posted(call, outcome->at_ms);
-    else /* The command was repeated for a new leader, and only the store has its time. */
+        respond_posted(call, outcome->ts_us);
+    else /* The command was repeated for a new leader, and only the store has its ts. */
         web_thread_barrier(call->post.thread, on_stored, call);
 }
 

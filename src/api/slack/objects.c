@@ -189,7 +189,7 @@ void slack_add_channel(struct slack_call *call, const char *key, const struct ro
 static void add_stored_ts(struct slack_call *call, const char *key, uint64_t number)
 {
     struct event head;
-    if (post_read(&call->post, number, &head)) call_add_ts(call, key, number, head.at_ms);
+    if (post_read(&call->post, number, &head)) call_add_ts(call, key, ts_of(&head));
 }
 
 static void add_files(struct slack_call *call, const struct event *message)
@@ -245,17 +245,17 @@ void slack_add_message(struct slack_call *call, const struct event *message)
     if (changes.is_removed || message->is_broadcast)
         json_add_text(answer, "subtype",
                       slice_from(changes.is_removed ? "tombstone" : "thread_broadcast"));
-    call_add_ts(call, "ts", message->number, message->at_ms);
+    call_add_ts(call, "ts", ts_of(message));
     add_user_id(call, "user", &message->sender_id);
     if (account_is_bot(account)) add_user_id(call, "bot_id", &account->id);
     if (!account_is_person(account)) json_add_text(answer, "username", message->sender);
     add_mrkdwn(call, "text", changes_wording(&changes, message));
     if (post_read(&call->post, message->thread, &parent)) {
-        call_add_ts(call, "thread_ts", message->thread, parent.at_ms);
+        call_add_ts(call, "thread_ts", ts_of(&parent));
         add_user_id(call, "parent_user_id", &parent.sender_id);
     }
     if (changes.replies_count > 0) {
-        call_add_ts(call, "thread_ts", message->number, message->at_ms);
+        call_add_ts(call, "thread_ts", ts_of(message));
         json_add_u64(answer, "reply_count", changes.replies_count);
         json_add_bool(answer, "subscribed", false);
         add_stored_ts(call, "latest_reply",
@@ -264,7 +264,7 @@ void slack_add_message(struct slack_call *call, const struct event *message)
     if (changes.is_edited) {
         json_open(answer, "edited");
         add_user_id(call, "user", &message->sender_id);
-        call_add_ts(call, "ts", 0, changes.edited_at_ms);
+        call_add_ts(call, "ts", changes.edited_at_ms / 1000 * TS_PER_SECOND);
         buf_add_char(answer, '}');
     }
     if (!changes.is_removed && message->files.len > 0) add_files(call, message);

@@ -58,26 +58,6 @@ bool post_read(const struct post *post, uint64_t number, struct event *head)
     return is_found;
 }
 
-/* Tries one message for each million events of the history. */
-uint64_t post_find(const struct post *post, int64_t ts_us)
-{
-    uint64_t number = (uint64_t)ts_us % TS_NUMBERS, stored = history_stored(post->thread);
-    struct event head;
-    for (; number <= stored; number += TS_NUMBERS)
-        if (post_read(post, number, &head) && head.at_ms / 1000 == ts_us / TS_NUMBERS)
-            return number;
-    const struct room_card *card = catalog_find(post->thread->catalog, buf_slice(&post->room));
-    number = card == NULL ? 0 : history_imported(post->thread, card->state.slack_id, ts_us);
-    return post_read(post, number, &head) ? number : 0;
-}
-
-/* A ts with more digits was rounded as a number, and may be nearer to another message's. */
-uint64_t post_find_ts(const struct post *post, struct slice ts)
-{
-    bool is_exact = ts.len > 0 && ts.len - slice_find(ts, '.') <= strlen(".000000");
-    return is_exact ? post_find(post, slack_time_us(ts)) : 0;
-}
-
 /* ---- the text ---- */
 
 static bool add_user(void *owner, struct buf *out, struct slice id)

@@ -3,18 +3,16 @@
  *
  * The ids of a long text's later messages follow from the first one's. So an update or a removal
  * finds them all.
- *
- * A message's `ts` is its time in seconds, a dot, and its number modulo a million in six digits.
  */
 #pragma once
 #include "api/context.h"
 #include "chat/outcome.h"
 #include "chat/split.h"
+#include "chat/ts.h"
 
 struct json;
 
 enum {
-    TS_NUMBERS = 1000 * 1000,
     /* Bytes of a body. In a form, a character that is escaped as a surrogate pair takes 16. */
     HOOK_BODY_MAX = 1024 * 1024,
     HOOK_WAIT_MAX_MS = 30 * 1000,     /* how long the rest of a text waits for the rate limit */
@@ -52,10 +50,6 @@ void post_init(struct post *post, const struct request_context *ctx);
 void post_close(struct post *post);
 /* Reads a stored message of the room. Its slices are invalid. Returns false if it is missing. */
 bool post_read(const struct post *post, uint64_t number, struct event *head);
-/* These return the number of the room's stored message with this ts, or 0. An imported message also
- * has the ts that it had in Slack. */
-uint64_t post_find(const struct post *post, int64_t ts_us);
-uint64_t post_find_ts(const struct post *post, struct slice ts);
 /* Appends the payload's text, after the name that the tool gives itself. */
 void post_add(struct post *post, const struct json *payload);
 /* Appends a bare string. `syntax` is a set of enum slack_syntax (slack/mrkdwn.h). */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "api/slack/ids.h"
+#include "api/slack/lookup.h"
 #include "api/slack/objects.h"
 #include "base/mem.h"
 #include "node/worker/history.h"
@@ -155,22 +156,6 @@ void slack_list_rooms(struct slack_call *call)
 
 /* ---- messages ---- */
 
-/* The number of the room's last message before this time, or 0. Times never go back. */
-static uint64_t last_before(const struct slack_call *call, int64_t at_ms)
-{
-    uint64_t last = 0;
-    for (uint64_t low = 0, high = history_stored(call->post.thread); low < high;) {
-        uint64_t seq = high - (high - low) / 2;
-        uint64_t number = history_number(call->post.thread, call->ctx->room, seq);
-        struct event head;
-        bool is_before = !post_read(&call->post, number, &head) || head.at_ms < at_ms;
-        if (is_before) last = number;
-        low = is_before ? seq : low;
-        high = is_before ? high : seq - 1;
-    }
-    return last;
-}
-
 /* Turns `oldest` or `latest` into the nearest number outside the range. The argument is a message's
  * ts, such a ts plus or minus one in its last digit, or a time. Returns false if it is invalid. */
 static bool read_bound(const struct slack_call *call, bool is_latest, uint64_t *bound)
@@ -188,7 +173,7 @@ static bool read_bound(const struct slack_call *call, bool is_latest, uint64_t *
         *bound = is_inside ? number + (uint64_t)outwards : number;
         if (number != 0) return true;
     }
-    *bound = last_before(call, at_us / 1000 + is_latest) + is_latest;
+    *bound = post_find_before(&call->post, at_us / 1000 + is_latest) + is_latest;
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include "chat/changes.h"
 #include "chat/file_tokens.h"
 #include "chat/markup/people.h"
+#include "chat/ts.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
 #include "store/about.h"
@@ -66,8 +67,10 @@ static struct outcome outcome_of(const struct command_msg *msg)
     const struct command_response *response = &msg->response;
     if (response->kind == RESPONSE_REJECTED) return explain_rejection(msg);
     if (response->kind != RESPONSE_ACCEPTED) return explain_unknown(msg);
-    return (struct outcome){
-        .number = response->number, .index = response->index, .at_ms = response->at_ms};
+    return (struct outcome){.number = response->number,
+                            .index = response->index,
+                            .at_ms = response->at_ms,
+                            .ts_us = response->ts_us};
 }
 
 static void finish(struct command_msg *msg)
@@ -307,7 +310,8 @@ static int look_in_store(struct web_thread *thread, struct command_msg *msg)
                                       .rejection = is_same ? CHAT_ACCEPTED : CHAT_ID_USED,
                                       .number = event.number,
                                       .index = event.index,
-                                      .at_ms = event.at_ms};
+                                      .at_ms = event.at_ms,
+                                      .ts_us = ts_of(&event)};
     }
     event_reader_end(reader);
     return rv;
