@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "checker_files.h"
 #include "cluster/formats.h"
@@ -163,11 +164,27 @@ static void look_at_disk(void *argument)
     node_disk(computer->node, computer->free_bytes);
 }
 
+/* As src/node/domain/saved_times.c does. */
+static void save_date(struct computer *computer)
+{
+    struct cluster_status status;
+    char path[256];
+    LOCAL_BUF(text, sizeof computer->saved_date);
+    if (computer->dir.state != DATA_DIR_FORMED) return;
+    node_status(computer->node, &status);
+    trusted_date_add(&text, status.date);
+    data_dir_path(&computer->dir, TRUSTED_DATE_FILE, path, sizeof path);
+    if (slice_equal(buf_slice(&text), slice_from(computer->saved_date))) return;
+    if (file_replace(path, buf_slice(&text)) != 0) return;
+    snprintf(computer->saved_date, sizeof computer->saved_date, "%.*s", (int)text.len, text.at);
+}
+
 static void on_second(void *argument)
 {
     struct computer *computer = argument;
     process_call(&computer->process, SECOND_MS, on_second, computer);
     look_at_disk(computer);
+    save_date(computer);
     uint64_t mark = node_raft_durable(computer->node);
     if (mark <= computer->marked) return;
     computer->marked = mark;
@@ -261,6 +278,7 @@ static void start(void *argument)
     const char *line = computer->peers[0] == '\0' ? simulation->peers : computer->peers;
     if (peers_parse(peers, &peers_count, slice_from(line), &errmsg) != 0)
         process_exit(2, errmsg.text);
+    int64_t last_ms = computer->chat.deletions.last_order != 0 ? computer->chat.at_ms : 0;
     const struct node_options options = {
         .loop = &computer->process.loop,
         .handler = {.owner = computer,
@@ -276,6 +294,7 @@ static void start(void *argument)
         .store = computer->store,
         .markers = computer->markers,
         .meta = meta,
+        .date = trusted_date_load(computer->path, last_ms),
         .name = computer->name,
         .cluster_name = "simulated",
         .listen = ":7000",
@@ -399,6 +418,7 @@ bool computer_start(struct computer *computer)
     computer->file_disk.has_struck = false;
     computer->responded = NULL;
     computer->committed = 0;
+    computer->saved_date[0] = '\0';
     computer->answered_last = &computer->responded;
     computer->dir.lock_fd = -1;
     process_begin(&computer->process);

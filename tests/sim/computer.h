@@ -59,6 +59,7 @@ struct computer {
 
     /* The process's */
     struct data_dir dir;
+    char saved_date[64]; /* what this process last wrote to TRUSTED_DATE_FILE */
     struct chat chat;
     struct event_store *store;
     struct event_reader *reader;

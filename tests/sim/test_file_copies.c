@@ -557,6 +557,19 @@ static void an_upload_goes_also_if_the_clock_was_ahead(void **state)
     assert_int_equal(names_at(0) + names_at(1) + names_at(2), 0);
 }
 
+static void a_jump_of_the_date_deletes_no_upload_after_a_restart(void **state)
+{
+    static struct letter letter;
+    letter_init(&letter, SMALL);
+    assert_int_equal(upload(1, &letter), 0);
+    at(1)->process.clock_wrong_ms += 365 * (int64_t)DAY_MS;
+    simulation_run(&cluster, 2000);
+    computer_kill(at(1), false);
+    nodes_start(1);
+    simulation_run(&cluster, 2000);
+    assert_int_equal(names_at(1), 1);
+}
+
 /* Both commands are held up after their files were secured. */
 static void a_command_cannot_outlive_its_file(void **state)
 {
@@ -572,9 +585,11 @@ static void a_command_cannot_outlive_its_file(void **state)
     WAIT_FOR(nodes_are_level());
     file_faults_pass_time(&cluster, 0);
     simulation_run(&cluster, 1000);
-    assert_int_equal(names_at(0) + names_at(1) + names_at(2), 6);
+    assert_int_equal(names_at(0) + names_at(2), 4);
+    assert_int_equal(names_at(1), 4); /* it does not trust its date, so it keeps the uploads too */
     submit(0, &early);
 
+    at(1)->process.clock_wrong_ms -= 3 * (int64_t)DAY_MS;
     file_faults_pass_time(&cluster, MINUTE_MS);
     simulation_run(&cluster, 1000);
     nodes_write_many(0, 1, "after the deadline");
@@ -609,6 +624,7 @@ int main(void)
         TEST(a_removed_file_goes_also_from_a_node_that_was_away),
         TEST(an_abandoned_upload_goes_within_the_hour),
         TEST(an_upload_goes_also_if_the_clock_was_ahead),
+        TEST(a_jump_of_the_date_deletes_no_upload_after_a_restart),
         TEST(a_command_cannot_outlive_its_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
