@@ -21,9 +21,13 @@ endforeach()
 livetea_sim_test(checker checker.c checker_accounts.c checker_changes.c checker_rooms.c)
 target_link_libraries(test_checker PRIVATE livetea_base)
 
-# The oracle for unread counts, and the light simulation that gives it many seeds.
-add_library(livetea_oracle STATIC checker_counts.c oracle.c oracle_rules.c)
-target_link_libraries(livetea_oracle PUBLIC livetea_projections PRIVATE livetea_compiler)
+# What both simulations share: the oracle for unread counts, and the tour through all kinds.
+add_library(livetea_oracle STATIC checker_counts.c checker_states.c kind_counts.c oracle.c
+    oracle_rules.c tour.c)
+target_link_libraries(livetea_oracle PUBLIC livetea_projections
+    PRIVATE livetea_declared livetea_compiler)
+
+# The light simulation, which runs many more seeds.
 livetea_sim_test(counts company.c replicas.c schedule.c summaries.c)
 target_link_libraries(test_counts PRIVATE livetea_oracle)
 
@@ -32,7 +36,7 @@ add_library(livetea_simulation OBJECT ../lib/faulty_io.c ../../src/offline/fresh
     checker.c checker_accounts.c checker_changes.c checker_files.c checker_rooms.c commands.c
     computer.c computer_counts.c computer_files.c directory.c disk_log.c faults.c file_disk.c file_faults.c forming.c
     lines.c loop.c names.c network.c nodes.c operator.c pages.c process.c raft_disk.c restoring.c
-    rooms.c run.c schedule.c simulation.c sockets.c team.c uploads.c users.c)
+    rooms.c run.c schedule.c simulation.c sockets.c team.c tourist.c uploads.c users.c)
 target_include_directories(livetea_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(livetea_simulation PUBLIC livetea_cluster livetea_oracle livetea_compiler
     livetea_callbacks PkgConfig::RAFT PkgConfig::CRYPTO PkgConfig::CMOCKA)

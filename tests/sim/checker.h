@@ -95,6 +95,7 @@ enum checker_kind {
     UNPINS,
     DESCRIBES,
     ADDS_BOT,
+    TOURS, /* any step of tour.h; checker_states.h checks its effect */
     /* about a room, with accounts */
     CREATES,
     RENAMES,

@@ -104,7 +104,9 @@ static int search(struct taken *taken, struct command_response *response)
 {
     struct computer *computer = taken->computer;
     struct command *command = &taken->request.command;
-    const struct principal principal = {.kind = PRINCIPAL_VISITOR, .id = command->sender_id};
+    bool is_operator = event_kinds[command->kind].author == BY_OPERATOR;
+    const struct principal principal = {
+        .kind = is_operator ? PRINCIPAL_OPERATOR : PRINCIPAL_VISITOR, .id = command->sender_id};
     struct event_meta meta;
     struct event event;
     uint64_t number = 0;
@@ -114,6 +116,7 @@ static int search(struct taken *taken, struct command_response *response)
         return command_is_plain(command) ? ERR_NOT_FOUND : ERR_BUSY;
     about_find_thread(computer->reader, command);
     uint64_t named = command->about > command->thread ? command->about : command->thread;
+    if (command->kind == EVENT_MESSAGES_EXPIRED) named = 0; /* the sweeper has read the message */
     uint32_t format =
         command->thread != 0 || command->kind == EVENT_MESSAGE_PINNED || command->files.len > 0 ? 3
                                                                                                 : 2;

@@ -93,6 +93,7 @@ void company_found(struct company *company)
         command.text = buf_slice(&people);
         submit(company, founder, command);
     }
+    company->tour.operator_id = company_id(OPERATOR);
     company->founded = company->oracle.number;
 }
 
@@ -286,4 +287,17 @@ void company_act(struct company *company)
     doing.command.room = buf_slice(&room);
     doing.command.text = buf_slice(&text);
     submit(company, doing.person, doing.command);
+}
+
+void company_tour(struct company *company)
+{
+    LOCAL_BUF(room, ROOM_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    const struct oracle *oracle = &company->oracle;
+    uint64_t before = oracle->number;
+    if (!oracle->has_accounts) return;
+    struct tour_stop stop = tour_choose(&company->tour, oracle, &company->chance);
+    struct command command = tour_command(&company->tour, stop, &room, &text);
+    replicas_submit(company, &command);
+    tour_advance(&company->tour, oracle->number > before ? oracle->number : 0);
 }

@@ -7,8 +7,10 @@
 #pragma once
 #include "chat/chat.h"
 #include "checker_counts.h"
+#include "kind_counts.h"
 #include "projections/summary.h"
 #include "schedule.h"
+#include "tour.h"
 
 enum { PEOPLE = 5, REPLICAS = 3, COMPANY_EVENTS = 1024 };
 
@@ -26,7 +28,7 @@ enum company_fact { COMPANY_FACT_TABLE(COMPANY_FACT_ENUM) COMPANY_FACTS };
 
 struct company_totals { /* of all seeds */
     uint64_t facts[COMPANY_FACTS];
-    uint64_t tried[EVENT_KINDS], applied[EVENT_KINDS]; /* commands */
+    struct kind_counts applied;
     struct counted counted;
 };
 
@@ -49,7 +51,9 @@ struct company {
     struct shared *log[COMPANY_EVENTS]; /* the events as they were written, or restored */
     uint64_t founded;                   /* number of the last event that set the company up */
     uint64_t commands;                  /* that were tried; each has its count as its id */
+    uint64_t restored;                  /* number of the last event that came from a backup */
     uint32_t format;
+    struct tour tour;
     struct oracle oracle;
     struct read_markers *markers; /* all replicas have the same */
     struct errmsg stale;          /* about the first live summary that was wrong; else empty */
@@ -65,6 +69,8 @@ struct sender_id company_id(unsigned person);
 void company_found(struct company *company);
 /* Somebody tries something, which the chat may reject. */
 void company_act(struct company *company);
+/* Takes the next step of the tour, if there are accounts. */
+void company_tour(struct company *company);
 
 /* ---- replicas.c ---- */
 
@@ -74,7 +80,7 @@ void replicas_close(struct company *company);
 void replicas_submit(struct company *company, struct command *command);
 /* A replica makes some progress, or has a fault. */
 void replicas_disturb(struct company *company);
-/* Lets all catch up, and compares them with the oracle. */
+/* Lets all catch up, and compares them with each other and the oracle. */
 bool replicas_check(struct company *company, struct errmsg *errmsg);
 
 /* ---- summaries.c ---- */

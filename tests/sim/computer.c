@@ -95,12 +95,21 @@ static bool has_gap(const struct computer *computer)
     return status.has_gap;
 }
 
+static void count_kind(const struct computer *computer, const struct event *event)
+{
+    struct simulation *simulation = computer->simulation;
+    if (event->number <= simulation->last_applied) return;
+    simulation->last_applied = event->number;
+    kind_counts_note(&simulation->applied, event->kind, computer->chat.format);
+}
+
 static void on_event(void *owner, const struct event *event, struct shared *bytes)
 {
     struct computer *computer = owner;
     computer->is_in_entry = true;
     if (event->number != computer->applied + 1) process_exit(99, "an event is missing");
     add_line(computer, event);
+    count_kind(computer, event);
     computer_counts_event(computer, event);
     check_files_event(computer->simulation, event);
     users_tell_readers(computer);

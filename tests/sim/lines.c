@@ -82,8 +82,26 @@ static uint64_t read_people(struct slice body)
     return people;
 }
 
+static bool is_of_tour(const struct event *event)
+{
+    uint64_t id;
+    memcpy(&id, event->id.bytes, sizeof id);
+    return id >= id_of(TOURIST, 0) && id < id_of(TOURIST + 1, 0);
+}
+
+/* The checker follows only its id and its place in the history. No page shows its room. */
+static struct checker_line tour_line(const struct event *event)
+{
+    struct checker_line line = {
+        .number = event->number, .kind = TOURS, .room = ROOMS, .client = OPERATOR};
+    memcpy(&line.id, event->id.bytes, sizeof line.id);
+    memcpy(&line.digest, event->digest.bytes, sizeof line.digest);
+    return line;
+}
+
 struct checker_line users_line(const struct event *event)
 {
+    if (is_of_tour(event)) return tour_line(event);
     struct checker_line line = {.number = event->number,
                                 .kind = kind_of(event),
                                 .about = event->about,

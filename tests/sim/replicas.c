@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "checker_states.h"
 #include "company.h"
 #include "projections/checkpoint.h"
 #include "store/about.h"
@@ -181,7 +182,9 @@ static void add_to_log(struct company *company, struct shared *bytes)
 /* As the node that takes a command from a client. */
 static bool check_about(struct replica *leader, struct command *command, struct about_text *text)
 {
-    const struct principal principal = {.kind = PRINCIPAL_VISITOR, .id = command->sender_id};
+    bool is_operator = event_kinds[command->kind].author == BY_OPERATOR;
+    const struct principal principal = {
+        .kind = is_operator ? PRINCIPAL_OPERATOR : PRINCIPAL_VISITOR, .id = command->sender_id};
     enum chat_rejection rejection;
     if ((command->about == 0 && command->thread == 0) || command->kind == EVENT_MESSAGES_EXPIRED)
         return true;
@@ -200,7 +203,6 @@ void replicas_submit(struct company *company, struct command *command)
     struct event event;
     apply_log(company, leader, COMPANY_EVENTS);
     little_store((char *)command->id.bytes, ++company->commands, 8);
-    company->totals->tried[command->kind]++;
     command->unseen_up_to = leader->chat.number;
     command->at_ms = (int64_t)company->commands * EVENT_GAP_MS;
     command->salt.is_set = true;
@@ -213,7 +215,7 @@ void replicas_submit(struct company *company, struct command *command)
     struct shared *bytes = event_encode(&event);
     keep(leader, bytes);
     add_to_log(company, bytes);
-    company->totals->applied[event.kind]++;
+    kind_counts_note(&company->totals->applied, event.kind, company->format);
     company->totals->facts[LISTS] += event.mentions.len > 0;
     if (leader->unstored_count == 1 && draw_chance(&company->chance, 80))
         project(company, leader, SIZE_MAX);
@@ -249,6 +251,8 @@ static void restore(struct company *company)
     oracle_forget(&company->oracle);
     for (size_t i = 0; i < backup.count; i++)
         add_to_log(company, backup.events[i]);
+    company->restored = end;
+    tour_next_round(&company->tour); /* its person and its room may be lost */
     company->totals->facts[RESTORES]++;
 }
 
@@ -296,12 +300,15 @@ void replicas_disturb(struct company *company)
 bool replicas_check(struct company *company, struct errmsg *errmsg)
 {
     struct counted_node nodes[REPLICAS];
+    struct checked_node states[REPLICAS];
     for (unsigned i = 0; i < REPLICAS; i++) {
         struct replica *replica = &company->replicas[i];
         if (draw_chance(&company->chance, 50)) backfill(company, replica, COMPANY_EVENTS);
         apply_log(company, replica, COMPANY_EVENTS);
         store(replica);
         project(company, replica, SIZE_MAX);
+        states[i] =
+            (struct checked_node){replica->name, &replica->chat, replica->store, replica->reader};
         nodes[i] = (struct counted_node){.name = replica->name,
                                          .projections = &replica->projections,
                                          .accounts = replica->chat.accounts,
@@ -309,6 +316,6 @@ bool replicas_check(struct company *company, struct errmsg *errmsg)
                                          .reader = replica->reader};
     }
     *errmsg = company->stale;
-    return errmsg->text[0] == '\0' &&
+    return errmsg->text[0] == '\0' && states_check(states, REPLICAS, company->restored, errmsg) &&
            counts_check(&company->oracle, nodes, REPLICAS, &company->totals->counted, errmsg);
 }

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "checker_files.h"
+#include "checker_states.h"
 #include "cluster/files/files_state.h"
 #include "cluster/gossip/node_clocks.h"
 #include "computer_counts.h"
@@ -22,6 +23,7 @@ enum {
     LEVEL_MS = 30 * 1000, /* until nodes are up to date after the last fault */
     PROOF_MS = 30 * 1000,
     FINISH_MS = 120 * 1000,
+    TOUR_MS = 60 * 1000, /* for the rest of the tour; the slowest clusters need more */
     STEP_MS = 50,
     OUTLOOK_PERCENT = 25,
     LOST_PERCENT = 12,
@@ -103,6 +105,14 @@ static bool finish_files(struct simulation *simulation)
     return true;
 }
 
+static void finish_tour(struct simulation *simulation)
+{
+    users_extend_tour(simulation->users, true);
+    for (unsigned ms = 0; ms < TOUR_MS && users_are_touring(simulation->users); ms += STEP_MS)
+        run_and_start(simulation, STEP_MS);
+    users_extend_tour(simulation->users, false);
+}
+
 static bool finish(struct simulation *simulation, struct run_result *result)
 {
     users_finish(simulation->users);
@@ -110,6 +120,7 @@ static bool finish(struct simulation *simulation, struct run_result *result)
         simulation->computers[i].away_ms = 0;
     if (!settle(simulation, result)) return false;
     prove(simulation, result);
+    finish_tour(simulation);
     return come_to_rest(simulation) && (!simulation->has_files || finish_files(simulation));
 }
 
@@ -122,6 +133,19 @@ static void name_errors(const struct checker_report *report, char *out, size_t s
         if (report->counts[i] == 0 || (enum checker_error)i == report->first) continue;
         len += snprintf(out + len, size - (size_t)len, " %s", checker_name((enum checker_error)i));
     }
+}
+
+static bool check_states(struct simulation *simulation, struct errmsg *errmsg)
+{
+    struct checked_node nodes[COMPUTERS_MAX];
+    size_t count = 0;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        struct computer *computer = &simulation->computers[i];
+        if (!computer->is_member || !computer->process.is_running) continue;
+        nodes[count++] = (struct checked_node){computer->name, &computer->chat, computer->store,
+                                               computer->reader};
+    }
+    return states_check(nodes, count, 0, errmsg);
 }
 
 static void judge(struct simulation *simulation, bool is_finished, struct run_result *result)
@@ -142,6 +166,10 @@ static void judge(struct simulation *simulation, bool is_finished, struct run_re
         snprintf(result->error, sizeof result->error, "STUCK");
         snprintf(result->words, sizeof result->words,
                  "not every command is answered and every node up to date in time");
+    } else if (!check_states(simulation, &errmsg)) {
+        result->is_good = false;
+        snprintf(result->error, sizeof result->error, "WRONG_STATE");
+        snprintf(result->words, sizeof result->words, "%s", errmsg.text);
     } else if (!simulation_check_counts(simulation, &errmsg)) {
         result->is_good = false;
         snprintf(result->error, sizeof result->error, "WRONG_COUNTS");

@@ -3,6 +3,7 @@
 #pragma once
 #include "checker_counts.h"
 #include "computer.h"
+#include "kind_counts.h"
 #include "mutations.h"
 
 enum { HEARTBEAT_MS = 100, ELECTION_MS = 1000, ROOMS = 2, RATE_MS = 4000 };
@@ -91,6 +92,8 @@ struct simulation {
     uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
     uint64_t room_facts[ROOM_FACTS], file_facts[FILE_FACTS];
     struct counted counted;
+    struct kind_counts applied;
+    uint64_t last_applied; /* the highest number that any node has applied */
     uint64_t acknowledged; /* the highest number that anybody was told */
     uint64_t wait_max_ms;  /* for an answer */
 };

@@ -4,6 +4,8 @@
  *   soak --seed N [--trace]        repeats one seed exactly
  *
  * With --files, clients send files in every seed instead of a quarter of them.
+ *
+ * A run of 25 seeds or more fails if some kind of event was never applied in the newest format.
  */
 #include <inttypes.h>
 #include <signal.h>
@@ -15,7 +17,7 @@
 
 #include "run.h"
 
-enum { LEVEL_LONG_MS = 20 * 1000, TELLING_SEEDS = 100 };
+enum { LEVEL_LONG_MS = 20 * 1000, ALL_KINDS_SEEDS = 25, TELLING_SEEDS = 100 };
 
 struct settings {
     uint64_t from, seeds, seconds;
@@ -32,6 +34,7 @@ struct totals {
     uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
     uint64_t with_files, file_facts[FILE_FACTS];
     uint64_t unread_mentions, unread_replies;
+    struct kind_counts applied;
 };
 
 static void read_arguments(struct settings *settings, int argc, char **argv)
@@ -113,6 +116,7 @@ static void add(struct totals *totals, const struct run_result *result)
         totals->file_facts[i] += counts->file_facts[i];
     totals->unread_mentions += counts->counted.mentions;
     totals->unread_replies += counts->counted.replies;
+    kind_counts_add(&totals->applied, &counts->applied);
     totals->faults += result->faults;
     for (int i = 0; i < FAULTS; i++)
         totals->kinds[i] += result->kinds[i];
@@ -170,6 +174,7 @@ static void report(const struct totals *t, double seconds)
            t->teams, t->teams_restored, t->links_used_up, t->locked_out, t->fetched_erased);
     printf("oracle: %" PRIu64 " unread mentions and %" PRIu64 " unread replies on every node\n",
            t->unread_mentions, t->unread_replies);
+    kind_counts_print(&t->applied);
     report_rooms(t);
     report_files(t);
     printf("after the last fault: nodes up to date after %.1f s on average, %.1f s at most; then "
@@ -182,6 +187,7 @@ static void report(const struct totals *t, double seconds)
 /* Good seeds prove nothing about what happened in none of them. */
 static bool is_telling(const struct totals *t)
 {
+    if (t->seeds >= ALL_KINDS_SEEDS && !kind_counts_check(&t->applied)) return false;
     if (t->seeds < TELLING_SEEDS) return true;
     bool is_rich = t->found > 0 && t->searched_again > 0 && t->gaps > 0 && t->changes > 0 &&
                    t->exits > 0 && t->restored > 0 && t->links_used_up > 0 && t->locked_out > 0 &&

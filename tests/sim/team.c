@@ -7,7 +7,7 @@
  */
 #include "users_inside.h"
 
-enum { OPEN_COMMANDS = 15, OPERATOR = OTHERS - 1, USES_MAX = 3, GIVES_UP_PERCENT = 40 };
+enum { OPEN_COMMANDS = 15, USES_MAX = 3, GIVES_UP_PERCENT = 40 };
 
 /* ---- choosing ---- */
 
@@ -127,12 +127,18 @@ void team_command(const struct deed *deed, struct command *command, struct buf *
 
 /* ---- answers ---- */
 
+static void note_enabled(struct users *users)
+{
+    users->team.is_enabled = true;
+    tourist_start(users);
+}
+
 void team_accepted(struct client *client, uint64_t number)
 {
     const struct deed *deed = &client->deed;
     struct team *team = &client->users->team;
     switch ((int)deed->kind) {
-    case ENABLES: team->is_enabled = true; break;
+    case ENABLES: note_enabled(client->users); break;
     case JOINS:
         client->member.has_joined = true;
         team->people |= checker_bit(deed->account);
@@ -166,7 +172,7 @@ bool team_rejected(struct client *client, enum chat_rejection rejection)
     struct team *team = &client->users->team;
     simulation->links_used_up += rejection == CHAT_LINK_USED;
     simulation->locked_out += rejection == CHAT_DEACTIVATED && deed->kind == SAYS;
-    if (deed->kind == ENABLES && rejection == CHAT_ACCOUNT_EXISTS) team->is_enabled = true;
+    if (deed->kind == ENABLES && rejection == CHAT_ACCOUNT_EXISTS) note_enabled(client->users);
     if (rejection == CHAT_PROOF_REPLACED) client->member.password = client->member.newest_password;
     if (rejection == CHAT_LINK_USED || rejection == CHAT_LINK_INVALID)
         team->is_used_up |= deed->link == team->invitation;

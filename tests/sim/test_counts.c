@@ -12,7 +12,7 @@
 #include "company.h"
 #include "process.h"
 
-enum { SEEDS = 50, STEPS = 400, CHECK_EVERY = 100, OPEN_PERCENT = 25 };
+enum { SEEDS = 50, STEPS = 400, CHECK_EVERY = 100, OPEN_PERCENT = 25, TOUR_PERCENT = 30 };
 
 /* For schedule.c. This simulation has no processes. */
 void *outside_grow(void *at, size_t size)
@@ -38,7 +38,7 @@ static void step(struct company *company)
     }
 }
 
-/* Some companies begin as open clusters, and some with data format 3. Both may stay so. */
+/* Some companies begin as open clusters, and some with an older data format. Both may stay so. */
 static bool run(struct company *company, struct errmsg *errmsg)
 {
     struct schedule *chance = &company->chance;
@@ -48,6 +48,7 @@ static bool run(struct company *company, struct errmsg *errmsg)
         if (i == upgrade) company->format = DATA_FORMAT_NEWEST;
         if (i == founding) company_found(company);
         step(company);
+        if (draw_chance(chance, TOUR_PERCENT)) company_tour(company);
         if ((i + 1) % CHECK_EVERY == 0 && !replicas_check(company, errmsg)) return false;
     }
     return true;
@@ -60,7 +61,8 @@ static bool run_seed(uint64_t seed, bool traces, const char *root, struct compan
     schedule_init(&company->chance, seed);
     company->chance.traces = traces;
     company->markers = markers_new();
-    company->format = 3;
+    company->format =
+        (uint32_t)draw_between(&company->chance, FORMAT_ACCOUNTS, DATA_FORMAT_NEWEST - 1);
     company->totals = totals;
     replicas_open(company, root);
     bool is_good = run(company, &errmsg);
@@ -86,10 +88,8 @@ static bool report(const struct company_totals *totals)
 #define COMPANY_FACT_WORDS(name, words) words,
     static const char *const facts[] = {COMPANY_FACT_TABLE(COMPANY_FACT_WORDS)};
 #undef COMPANY_FACT_WORDS
-    bool is_rich = true;
-    for (int i = 0; i < EVENT_KINDS; i++)
-        if (totals->tried[i] > 0)
-            is_rich &= print_figure(event_kinds[i].type.at, totals->applied[i]);
+    kind_counts_print(&totals->applied);
+    bool is_rich = kind_counts_check(&totals->applied);
     for (int i = 0; i < COMPANY_FACTS; i++)
         is_rich &= print_figure(facts[i], totals->facts[i]);
     is_rich &= print_figure("times a person was compared on all replicas", totals->counted.readers);

@@ -62,11 +62,6 @@ struct soon *users_later(struct users *users, uint64_t in_ms,
 
 /* ---- ids and texts ---- */
 
-static uint64_t id_of(unsigned name, uint64_t sequence)
-{
-    return (uint64_t)name << 20 | sequence;
-}
-
 static unsigned sequence_of(uint64_t id)
 {
     return (unsigned)(id & 0xfffff);
@@ -119,6 +114,16 @@ static void write_text(const struct deed *deed, char *out, size_t size)
     if (deed->kind == ADDS_BOT) snprintf(out, size, "bot 1 bot-%u-%u", deed->room, deed->emoji);
 }
 
+static void take_tour_stop(const struct arriving *arriving)
+{
+    LOCAL_BUF(room, ROOM_MAX);
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    struct command command =
+        tour_command(&arriving->users->tourist.tour, arriving->deed.stop, &room, &text);
+    memcpy(command.id.bytes, &arriving->deed.id, sizeof arriving->deed.id);
+    computer_take((struct computer *)arriving->event.process, &command, arriving->attempt);
+}
+
 static void on_arrived(struct process_event *event, bool is_dropped)
 {
     struct arriving arriving = *(struct arriving *)event;
@@ -128,6 +133,10 @@ static void on_arrived(struct process_event *event, bool is_dropped)
     if (is_dropped) {
         users_answered(arriving.users, arriving.attempt,
                        &(struct command_response){.kind = RESPONSE_UNKNOWN});
+        return;
+    }
+    if (deed->kind == TOURS) {
+        take_tour_stop(&arriving);
         return;
     }
     uint64_t id = deed->id & ~OTHER_MESSAGE;
@@ -173,8 +182,9 @@ static uint64_t send_to(struct users *users, int client, const struct deed *deed
     users->attempts[users->attempts_count++] = (struct attempt){
         .deed = *deed, .client = client, .place = place, .asked_ms = simulation->schedule.now_ms};
     uint64_t attempt = users->attempts_count;
-    /* Senders who use the ids of others are promised no order. */
-    uint64_t sequence = (id & OTHER_MESSAGE) != 0 ? 0 : sequence_of(id);
+    /* Senders who use the ids of others are promised no order. Nor is the tourist, which may
+     * continue while a try is open. */
+    uint64_t sequence = (id & OTHER_MESSAGE) != 0 || deed->kind == TOURS ? 0 : sequence_of(id);
     checker_sent(simulation->checker, id, client_of(id), sequence);
     trace(&simulation->schedule, "c%u-%u to %s, try %u: kind %d about %u", client_of(id),
           sequence_of(id), computer->name, (unsigned)attempt, (int)deed->kind,
@@ -188,6 +198,11 @@ static uint64_t send_to(struct users *users, int client, const struct deed *deed
         .event.on_due = on_arrived, .users = users, .deed = *deed, .attempt = attempt};
     process_later(&computer->process, draw_between(&simulation->schedule, 1, 4), &arriving->event);
     return attempt;
+}
+
+uint64_t users_send_deed(struct users *users, const struct deed *deed, unsigned place)
+{
+    return send_to(users, -1, deed, place);
 }
 
 unsigned users_another(struct users *users, unsigned place)
@@ -449,7 +464,10 @@ static void answer_arrives(struct users *users, const struct soon *soon)
     const struct deed *deed = &attempt->deed;
     enum checker_error reason = is_rejected ? reason_of(soon->response.rejection) : CHECKER_ERRORS;
     trace_answer(users, soon);
-    if (reason != CHECKER_ERRORS) denied(users, deed, reason);
+    if (deed->kind == TOURS)
+        tourist_answered(users, deed->id, soon->a, &soon->response);
+    else if (reason != CHECKER_ERRORS)
+        denied(users, deed, reason);
     if (is_accepted) {
         attempt->number = soon->response.number;
         checker_acknowledged(checker, deed->id, attempt->number);
@@ -610,7 +628,7 @@ bool users_are_done(const struct users *users)
 {
     for (unsigned i = 0; i < users->options.clients; i++)
         if (users->clients[i].is_waiting) return false;
-    return pages_are_done(users);
+    return !users->tourist.is_waiting && pages_are_done(users);
 }
 
 void users_send(struct users *users, unsigned client, unsigned n, unsigned place)

@@ -31,6 +31,10 @@ void users_go_on(struct users *users);
 void users_prove(struct users *users);
 bool users_are_proved(const struct users *users);
 void users_end_proof(struct users *users, uint64_t waited_ms);
+/* While the tour (tour.h) is extended, it continues after users_finish, and without pauses. */
+void users_extend_tour(struct users *users, bool is_extended);
+/* Has the tour begun, and are steps left? */
+bool users_are_touring(const struct users *users);
 /* Every client has its answers, and every page shows everything. */
 bool users_are_done(const struct users *users);
 

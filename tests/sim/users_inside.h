@@ -1,11 +1,18 @@
-/* Shared by users.c (clients), team.c, rooms.c, uploads.c and pages.c. */
+/* Shared by users.c (clients), team.c, rooms.c, tourist.c, uploads.c and pages.c. */
 #pragma once
+#include "tour.h"
 #include "users.h"
 
 /* Two commands may be sent under one id. The second is a message by somebody else. It has this bit
  * in its id for the checker. */
 #define OTHER_MESSAGE (UINT64_C(1) << 63)
 enum { OTHERS = 2000 }; /* the first client who uses the ids of others */
+enum { OPERATOR = OTHERS - 1, TOURIST = OTHERS - 2 };
+
+static inline uint64_t id_of(unsigned name, uint64_t sequence)
+{
+    return (uint64_t)name << 20 | sequence;
+}
 
 enum { DEED_FILES_MAX = 3 };
 
@@ -22,6 +29,7 @@ struct deed { /* what a command does */
     bool is_admin, is_archived;
     unsigned files_count;
     struct known_file *files[DEED_FILES_MAX];
+    struct tour_stop stop; /* for TOURS */
 };
 
 static inline struct sender_id id_of_client(unsigned client)
@@ -80,6 +88,17 @@ struct client {
     bool is_waiting, needs_proof;
 };
 
+struct tourist {
+    struct tour tour;
+    struct deed deed;
+    unsigned steps;     /* that it has begun */
+    unsigned steps_max; /* 0: it has not started */
+    unsigned place;
+    unsigned rejections; /* of this deed */
+    uint64_t attempt;    /* the newest one */
+    bool is_waiting, is_extended;
+};
+
 enum { SLOW_MAX = 8 }; /* events that wait for a slow page */
 
 struct page {
@@ -107,6 +126,7 @@ struct users {
     struct simulation *simulation;
     struct heard heard[CHECKER_ROOMS];
     struct team team;
+    struct tourist tourist;
     bool is_crowd; /* they react to one message of each room most of the time */
     struct users_options options;
     struct attempt *attempts;
@@ -136,6 +156,13 @@ unsigned users_another(struct users *users, unsigned place);
 void users_check_waits(struct users *users);
 /* Sends the client's deed. */
 void users_try(struct client *client);
+/* Sends a deed that belongs to no struct client. Returns the attempt. */
+uint64_t users_send_deed(struct users *users, const struct deed *deed, unsigned place);
+
+/* Call it when accounts are enabled. Only the first call counts. */
+void tourist_start(struct users *users);
+void tourist_answered(struct users *users, uint64_t id, uint64_t attempt,
+                      const struct command_response *response);
 
 /* May give the deed files, and then returns true. users_try follows when they are uploaded. */
 bool uploads_begin(struct client *client);

@@ -1,0 +1,181 @@
+#include "tour.h"
+
+#include "chat/permissions.h"
+#include "declared.h"
+
+enum { CLEARS_ONE_IN = 5 };
+
+struct step {
+    enum event_kind kind;
+    enum { PERSON, OPERATOR } sender;
+    /* "#" stands for the number of the named event, "$" for its seq, "@" for the person's id and
+     * "*" for the round. NULL = the body is generated from the kind's fields. */
+    const char *body;
+    bool has_named;
+    enum event_kind named;
+};
+
+#define NAMES(kind) true, (kind)
+#define ALONE       false, EVENT_KINDS
+#define THUMB       "\xf0\x9f\x91\x8d"
+
+static const struct step first_step = {EVENT_ACCOUNT_CREATED, OPERATOR, "member", ALONE};
+
+/* These follow the properties. */
+static const struct step later_steps[] = {
+    /* Other values of these two properties would forbid later steps. */
+    {EVENT_SIGN_IN_RULE_SET, OPERATOR, "any", ALONE},
+    {EVENT_ROLE_SET, OPERATOR, "member", ALONE},
+
+    {EVENT_PICTURE_SET, PERSON, NULL, ALONE},
+    {EVENT_NOTIFICATIONS_SET, PERSON, NULL, ALONE},
+    {EVENT_NOTIFICATIONS_SET, PERSON, NULL, ALONE},
+    {EVENT_PASSWORD_SET, PERSON, NULL, ALONE},
+    {EVENT_FACTOR_SET, PERSON, NULL, NAMES(EVENT_PASSWORD_SET)},
+    {EVENT_CODE_USED, PERSON, "# 5000000000", NAMES(EVENT_PASSWORD_SET)},
+    {EVENT_TOKEN_SET, PERSON, NULL, ALONE},
+    {EVENT_PUSH_KEY_MADE, OPERATOR, NULL, ALONE},
+    {EVENT_INVITATION_MADE, OPERATOR, NULL, ALONE},
+    {EVENT_FACTOR_ENDED, PERSON, NULL, ALONE},
+    {EVENT_SESSION_BEGAN, PERSON, NULL, NAMES(EVENT_PASSWORD_SET)},
+    {EVENT_SESSION_RENEWED, PERSON, NULL, NAMES(EVENT_SESSION_BEGAN)},
+    {EVENT_PUSH_SUBSCRIBED, PERSON, NULL, NAMES(EVENT_SESSION_BEGAN)},
+    {EVENT_PUSH_ENDED, PERSON, NULL, NAMES(EVENT_PUSH_SUBSCRIBED)},
+    {EVENT_CREDENTIAL_ENDED, PERSON, NULL, NAMES(EVENT_SESSION_BEGAN)},
+    {EVENT_RESET_LINK_MADE, OPERATOR, NULL, ALONE},
+    {EVENT_IDENTITY_LINKED, PERSON, NULL, NAMES(EVENT_PASSWORD_SET)},
+    {EVENT_PROVIDER_ALLOWED, PERSON, NULL, ALONE},
+    {EVENT_PROVIDER_REFUSED, PERSON, NULL, ALONE},
+    {EVENT_ACCOUNT_DEACTIVATED, OPERATOR, NULL, ALONE},
+    {EVENT_ACCOUNT_ACTIVATED, OPERATOR, NULL, ALONE},
+
+    {EVENT_SETTINGS_SHARED, OPERATOR, "# first = *", NAMES(EVENT_SETTINGS_SHARED)},
+    {EVENT_SETTINGS_SHARED, OPERATOR, "# second = *", NAMES(EVENT_SETTINGS_SHARED)},
+    {EVENT_RETENTION_SET, OPERATOR, "9*d", ALONE},
+
+    {EVENT_ROOM_CREATED, OPERATOR, "", ALONE},
+    {EVENT_MEMBERS_ADDED, PERSON, "@", ALONE},
+    {EVENT_ROOM_MARKED, PERSON, "+starred", ALONE},
+    {EVENT_ROOM_RENAMED, OPERATOR, "journey-*", ALONE},
+    {EVENT_ROOM_DEFAULT_SET, OPERATOR, "yes", ALONE},
+    {EVENT_SLACK_CHANNEL_SET, OPERATOR, "C0*", ALONE},
+    {EVENT_ROOM_DESCRIBED, PERSON, "a description", ALONE},
+    {EVENT_DESCRIPTION_REMOVED, OPERATOR, "", NAMES(EVENT_ROOM_DESCRIBED)},
+    {EVENT_MESSAGE_SENT, PERSON, "to be purged", ALONE},
+    {EVENT_PURGE_BEGAN, OPERATOR, "@", ALONE},
+    {EVENT_MESSAGE_REMOVED, PERSON, "", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_PURGE_ENDED, OPERATOR, "#", NAMES(EVENT_PURGE_BEGAN)},
+    {EVENT_MESSAGE_SENT, PERSON, "to be edited", ALONE},
+    {EVENT_MESSAGE_EDITED, PERSON, "to expire", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_REACTION_CHANGED, PERSON, "+" THUMB, NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_MESSAGE_PINNED, PERSON, "yes", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_THREAD_FOLLOWED, PERSON, "yes", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_ROOM_RETENTION_SET, OPERATOR, "1s", ALONE},
+    {EVENT_REACTION_REMOVED, OPERATOR, THUMB, NAMES(EVENT_MESSAGE_SENT)},
+    /* It dates the message to 1970, so that every clock finds it due. */
+    {EVENT_MESSAGES_EXPIRED, OPERATOR, "$ 1", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_MESSAGE_SENT, PERSON, "to go with its room", ALONE},
+    {EVENT_MEMBER_REMOVED, OPERATOR, "@", ALONE},
+    {EVENT_MEMBERS_ADDED, OPERATOR, "@", ALONE},
+    {EVENT_ROOM_ARCHIVED, OPERATOR, "yes", ALONE},
+    {EVENT_ROOM_DELETED, OPERATOR, "", ALONE},
+    {EVENT_ACCOUNT_ERASED, OPERATOR, NULL, ALONE}};
+
+/* Each property has two steps: one sets it, and one replaces it. */
+unsigned tour_length(void)
+{
+    unsigned length = 1 + sizeof later_steps / sizeof *later_steps;
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        length += is_property_kind(kind) ? 2 : 0;
+    return length;
+}
+
+static struct step step_at(unsigned place)
+{
+    if (place-- == 0) return first_step;
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+        if (!is_property_kind(kind)) continue;
+        bool is_own = event_kinds[kind].author == BY_OWNER && !kind_has(kind, KIND_OF_TEAM);
+        if (place < 2)
+            return (struct step){kind, is_own ? PERSON : OPERATOR, NULL, NAMES(first_step.kind)};
+        place -= 2;
+    }
+    return later_steps[place];
+}
+
+struct tour_stop tour_choose(const struct tour *tour, const struct oracle *oracle,
+                             struct schedule *chance)
+{
+    struct step step = step_at(tour->step);
+    uint64_t named = step.has_named ? tour->last[step.named] : 0;
+    const struct oracle_message *message = oracle_message(oracle, named);
+    return (struct tour_stop){.round = tour->round,
+                              .step = tour->step,
+                              .named = named,
+                              .named_seq = message == NULL ? 0 : message->seq,
+                              .random = draw(chance, UINT64_MAX)};
+}
+
+static struct sender_id person_of(unsigned round)
+{
+    return (struct sender_id){{0xff, 0xff, (uint8_t)round, [7] = 2}};
+}
+
+static void add_body(struct buf *out, const struct step *step, struct tour_stop stop)
+{
+    struct sender_id person = person_of(stop.round);
+    if (step->body == NULL) {
+        bool clears = event_kinds[step->kind].body->may_be_empty &&
+                      declared_draw(&stop.random, CLEARS_ONE_IN) == 0;
+        if (!clears) declared_add_body(out, step->kind, stop.named, &stop.random);
+        return;
+    }
+    for (const char *at = step->body; *at != '\0'; at++) {
+        switch (*at) {
+        case '#': buf_add_u64(out, stop.named); break;
+        case '$': buf_add_u64(out, stop.named_seq); break;
+        case '*': buf_add_u64(out, stop.round); break;
+        case '@': buf_add_hex(out, &person, sizeof person); break;
+        default: buf_add_char(out, *at);
+        }
+    }
+}
+
+static bool is_about_operator(enum event_kind kind)
+{
+    return kind_has(kind, KIND_OF_TEAM) || kind == EVENT_PUSH_KEY_MADE ||
+           kind == EVENT_INVITATION_MADE;
+}
+
+struct command tour_command(const struct tour *tour, struct tour_stop stop, struct buf *room,
+                            struct buf *text)
+{
+    struct step step = step_at(stop.step);
+    struct sender_id person = person_of(stop.round);
+    struct command command = {.kind = step.kind,
+                              .sender = slice_from(step.sender == OPERATOR ? OPERATOR_NAME : ""),
+                              .sender_id = step.sender == OPERATOR ? tour->operator_id : person};
+    if (is_account_kind(step.kind))
+        command.account = is_about_operator(step.kind) ? tour->operator_id : person;
+    if (!is_roomless_kind(step.kind)) {
+        buf_printf(room, "tour-%u", stop.round);
+        command.about = stop.named;
+    }
+    add_body(text, &step, stop);
+    command.room = buf_slice(room);
+    command.text = buf_slice(text);
+    return command;
+}
+
+void tour_advance(struct tour *tour, uint64_t number)
+{
+    if (number != 0) tour->last[step_at(tour->step).kind] = number;
+    if (++tour->step == tour_length()) tour_next_round(tour);
+}
+
+void tour_next_round(struct tour *tour)
+{
+    *tour = (struct tour){.operator_id = tour->operator_id,
+                          .round = tour->round + 1,
+                          .last[EVENT_SETTINGS_SHARED] = tour->last[EVENT_SETTINGS_SHARED]};
+}
