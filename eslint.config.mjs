@@ -1,13 +1,12 @@
 // Rules for our JavaScript and styles. `scripts/check.sh --form` checks them.
-import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
 import css from '@eslint/css';
 import js from '@eslint/js';
 import globals from 'globals';
 import browsers from './scripts/browser-rules.mjs';
 
-// Files of the first release are older than these rules, so they are not checked.
-const released = execFileSync('git', ['ls-tree', '-r', '--name-only', '0628ad4'], { encoding: 'utf8' })
-  .split('\n').filter(file => /\.m?js$/.test(file) && file !== 'assets/app.js');
+const exempt = fs.readFileSync(new URL('scripts/eslint-exempt.txt', import.meta.url), 'utf8')
+  .split('\n').filter(line => line !== '' && !line.startsWith('#'));
 
 const rules = {
   'arrow-body-style': 'error',
@@ -22,7 +21,7 @@ const rules = {
 };
 
 export default [
-  { ignores: ['build/', 'results/', ...released] },
+  { ignores: ['build/', 'results/', ...exempt] },
   {
     files: ['**/*.{js,mjs}'],
     rules: { ...js.configs.recommended.rules, ...rules, quotes: ['error', 'single', { avoidEscape: true }] },

@@ -107,8 +107,7 @@ while read -r layer allowed; do
         complain "docs/architecture.md: '$layer' may use: $allowed"
 done <<<"$layers"
 
-sources=$(git ls-files --cached --others --exclude-standard -- \
-    'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
+sources=$(scripts/sources 'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
 [ -n "$sources" ] || exit 0
 
 # file:line:#include "layer/name.h" or <header>

@@ -14,8 +14,7 @@ const PAGES = ['CONTRIBUTING.md', 'docs/architecture.md', CODE_MAP];
 /** Names that the reader makes up or adds, as in `src/pages/NAME.c`. */
 const EXAMPLE = /NAME|^x_/;
 
-const files = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], { encoding: 'utf8' })
-    .split('\n').filter(file => fs.existsSync(file));
+const files = execFileSync('scripts/sources', { encoding: 'utf8' }).split('\n').filter(Boolean);
 const code = files.filter(file => /\.(c|h|heex|js|mjs|txt|cmake)$/.test(file));
 const words = new Set(code.flatMap(file => fs.readFileSync(file, 'utf8').match(/\w+/g) ?? []));
 

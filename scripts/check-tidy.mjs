@@ -1,7 +1,10 @@
 #!/usr/bin/env node
-// Runs clang-tidy on the C lines that were added or changed after the commit `base`, including
+// Runs clang-tidy on the C lines that were added or changed after the newest release, including
 // tests, uncommitted changes and untracked files. Moved lines do not count, and neither do the
 // commits in .git-blame-ignore-revs. It needs the generated headers, so build the dev preset first.
+//
+// A shallow clone without that release is compared with its oldest commit. In a source archive,
+// the files of src and cluster that have changed since it was made are checked as a whole.
 //
 //   scripts/check-tidy.mjs [PATH...]     only these files or folders
 //
@@ -12,10 +15,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { commitOf, hasCommit, newestRelease } from './releases.mjs';
 
-// The check takes longer with each changed file, so move this to a later commit that has passed
-// it, such as each new release.
-const base = '87dbc591';
 const ignoreFile = '.git-blame-ignore-revs';
 
 // -w: the compile commands are gcc's, and the build reports warnings. max-nodes: by default the
@@ -43,9 +44,10 @@ async function inParallel(items, work) {
 /**
  * Returns the ranges of lines in `file` that git blames on one of `commits`.
  * @param {string} file
+ * @param {string} base the commit before them
  * @param {Set<string>} commits
  */
-async function blamedLines(file, commits) {
+async function blamedLines(file, base, commits) {
   const blame = await run('git', ['blame', '--incremental', '-w', '-M', '-C', '--ignore-revs-file', ignoreFile, `^${base}`, '--', file]);
   return [...blame.matchAll(/^([0-9a-f]{40}) \d+ (\d+) (\d+)$/gm)]
     .filter(([, commit]) => commits.has(commit))
@@ -66,27 +68,53 @@ async function tidy(file, lines) {
   });
 }
 
-const paths = process.argv.slice(2).map(name => path.resolve(name));
-process.chdir(path.join(path.dirname(fileURLToPath(import.meta.url)), '..'));
-
-const commits = new Set(await git('rev-list', `${base}..HEAD`).catch(() => {
-  console.error(`check-tidy: this clone does not have the commit ${base}; try git fetch --unshallow`);
-  process.exit(1);
-}));
-for (const line of fs.readFileSync(ignoreFile, 'utf8').split('\n')) commits.delete(line);
-commits.add('0'.repeat(40)); // uncommitted lines
-
 /** @type {(file: string) => boolean} */
 const isC = file => /\.[ch]$/.test(file);
-const changed = (await git('diff', '--name-only', '--diff-filter=d', base, '--', ...paths)).filter(isC);
-const untracked = (await git('ls-files', '--others', '--exclude-standard', '--', ...paths)).filter(isC);
 
-let checked = untracked.length;
-await inParallel(untracked, file => tidy(file));
-await inParallel(changed, async file => {
-  const lines = await blamedLines(file, commits);
-  if (lines.length === 0) return;
-  checked++;
-  await tidy(file, lines);
-});
-console.log(`check-tidy: checked ${checked} files`);
+/**
+ * Checks the new lines below `paths`, and returns the number of their files.
+ * @param {string[]} paths
+ */
+async function checkClone(paths) {
+  const release = commitOf(newestRelease);
+  const [base] = hasCommit(release) ? [release] : await git('rev-list', '--max-parents=0', 'HEAD');
+  const commits = new Set(await git('rev-list', `${base}..HEAD`));
+  for (const line of fs.readFileSync(ignoreFile, 'utf8').split('\n')) commits.delete(line);
+  commits.add('0'.repeat(40)); // uncommitted lines
+
+  /** @type {(...args: string[]) => Promise<string[]>} */
+  const list = async (...args) => (await git(...args, '--', ...paths)).filter(isC);
+  const changed = await list('diff', '--name-only', '--diff-filter=d', base);
+  const untracked = await list('ls-files', '--others', '--exclude-standard');
+
+  let checked = untracked.length;
+  await inParallel(untracked, file => tidy(file));
+  await inParallel(changed, async file => {
+    const lines = await blamedLines(file, base, commits);
+    if (lines.length === 0) return;
+    checked++;
+    await tidy(file, lines);
+  });
+  return checked;
+}
+
+/**
+ * Checks the changed files below `paths`, and returns their number. Tests are left out, because
+ * their older lines need not pass.
+ * @param {string[]} paths
+ */
+async function checkArchive(paths) {
+  const madeAt = fs.statSync('LICENSE').mtimeMs; // `git archive` gives all files the same time
+  /** @type {(file: string) => boolean} */
+  const isWanted = file =>
+    paths.length === 0 || paths.some(name => `${path.resolve(file)}/`.startsWith(`${name}/`));
+  const changed = (await run('scripts/sources', ['src/*', 'cluster/*'])).split('\n')
+    .filter(file => isC(file) && isWanted(file) && fs.statSync(file).mtimeMs > madeAt);
+  await inParallel(changed, file => tidy(file));
+  return changed.length;
+}
+
+const paths = process.argv.slice(2).map(name => path.resolve(name));
+process.chdir(path.join(path.dirname(fileURLToPath(import.meta.url)), '..'));
+const check = fs.existsSync('.git') ? checkClone : checkArchive;
+console.log(`check-tidy: checked ${await check(paths)} files`);

@@ -19,8 +19,7 @@ goto[[:space:]]+([^f]|f[^a]|fa[^i]|fai[^l]|fail[^;[:space:]]) | - | the only lab
 NDEBUG | - | assertions stay on in all builds
 '
 
-files=$(git ls-files --cached --others --exclude-standard -- \
-    'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
+files=$(scripts/sources 'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
 [ -n "$files" ] || exit 0
 
 wrong=0
@@ -106,7 +105,7 @@ tests/unit/test_quorum.c tests/unit/test_presence.c tests/unit/test_raft_codec.c
 tests/unit/test_rpc.c tests/unit/test_log_check.c tests/unit/test_cipher.c
 '
 
-texts=$(git ls-files --cached --others --exclude-standard -- '*.c' '*.h' '*.mjs' '*.js' '*.css' '*.heex' '*.md' \
+texts=$(scripts/sources '*.c' '*.h' '*.mjs' '*.js' '*.css' '*.heex' '*.md' \
     '*.cmake' '*CMakeLists.txt' '*.sh' 'scripts/*' 'deploy/*' | grep -vx scripts/check-words.sh)
 set -f # the entries of not_yet are patterns for `case`, not for the shell
 declare -A needed=()

@@ -44,13 +44,11 @@ step_by() { # tool, its version, name, command...
     fi
 }
 
-tracked() { git ls-files -- "$@"; }
-
-check_format() { tracked '*.c' '*.h' | xargs -r clang-format --dry-run -Werror; }
+check_format() { scripts/sources '*.c' '*.h' | xargs -r clang-format --dry-run -Werror; }
 
 check_templates() {
     local long
-    long=$(tracked '*.heex' | LC_ALL=C.UTF-8 xargs grep -HnE '^.{121}' | cut -d: -f1,2)
+    long=$(scripts/sources '*.heex' | LC_ALL=C.UTF-8 xargs grep -HnE '^.{121}' | cut -d: -f1,2)
     [ -z "$long" ] || {
         printf 'These lines have more than 120 columns:\n%s\n' "$long"
         return 1
@@ -58,13 +56,13 @@ check_templates() {
 }
 
 check_shell() {
-    tracked 'scripts/*' '.ci/*' 'tests/*.sh' 'deploy/*.sh' | while read -r file; do
-        head -n 1 "$file" | grep -q '^#!.*sh$' && echo "$file"
+    scripts/sources 'scripts/*' '.ci/*' 'tests/*.sh' 'deploy/*.sh' | while read -r file; do
+        if head -n 1 "$file" | grep -q '^#!.*sh$'; then echo "$file"; fi
     done | xargs -r shellcheck
 }
 
 check_spelling() {
-    tracked '*.c' '*.h' '*.md' '*.mjs' '*.heex' '*.html' '*.txt' 'scripts/*' |
+    scripts/sources '*.c' '*.h' '*.md' '*.mjs' '*.heex' '*.html' '*.txt' 'scripts/*' |
         xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor,cros
 }
 
@@ -87,7 +85,8 @@ check_service() {
 check_tidy() {
     cmake --preset clang >/dev/null || return
     cmake --build --preset clang -j "$(nproc)" >/dev/null || return
-    tracked 'src/*.c' 'cluster/*.c' | xargs -P "$(nproc)" -n 1 clang-tidy -p build/clang --quiet
+    scripts/sources 'src/*.c' 'cluster/*.c' |
+        xargs -P "$(nproc)" -n 1 clang-tidy -p build/clang --quiet
 }
 
 # Each header must compile on its own.
@@ -95,7 +94,7 @@ check_headers() {
     local flags
     flags=$(pkg-config --cflags libuv raft lmdb jansson libutf8proc libcrypto)
     # shellcheck disable=SC2016
-    tracked 'src/*.h' 'cluster/*.h' | xargs -r -P "$(nproc)" -I {} sh -c \
+    scripts/sources 'src/*.h' 'cluster/*.h' | xargs -r -P "$(nproc)" -I {} sh -c \
         'echo "#include \"$1\"" | cc -std=c17 -D_GNU_SOURCE -Wall -Werror -fsyntax-only -Isrc -I. '"$flags"' -x c - ||
             exit 255' _ {}
 }

@@ -5,11 +5,12 @@
 //   killed                    from kill -9 of the leader until a write is acknowledged; also etcd
 //   silent, frozen, cut-off   from the fault of a page's machine until the message that the page
 //                             then sends shows on another page. In each third round that node leads
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { fileOf } from '../../scripts/releases.mjs';
 import { median, oldRelease, say, short, top } from './nodes.mjs';
 
 // After nodes.mjs has chosen the build.
@@ -36,8 +37,7 @@ function refuse(text, code) {
 
 /* The route `names` is Caddy with a name for each machine, which 0.3.0 does not have. */
 async function startBoth(route) {
-  const template = execFileSync('git', ['-C', top, 'show', '87dbc591:deploy/setup.caddy.in'],
-    { encoding: 'utf8' });
+  const template = fileOf('0.3.0', 'deploy/setup.caddy.in');
   const how = { hasAccounts: true, hasCaddy: route !== 'direct' };
   return { now: await Network.start({ ...how, hasMachineNames: route === 'names' }),
     '0.3.0': await Network.start({ ...how, program: oldRelease(), template }) };

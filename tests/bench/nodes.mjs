@@ -23,7 +23,7 @@ export const programs = [process.env.LIVETEA_BIN, loadProgram, limitProgram, pat
 export const isPinned = os.cpus().length >= 2;
 export const nodeCore = '0', loadCore = '1';
 /* Returns the program of release 0.3.0. The first call builds it. */
-export const oldRelease = () => execFileSync(path.join(top, 'scripts/old-release'), ['87dbc591', 'optimised'], { encoding: 'utf8' }).trim();
+export const oldRelease = () => execFileSync(path.join(top, 'scripts/old-release'), ['0.3.0', 'optimised'], { encoding: 'utf8' }).trim();
 
 export const say = text => process.stderr.write(`${text}\n`);
 

@@ -1,12 +1,11 @@
 // Runs every command of docs/by-hand.md, and the upgrades of docs/guide.md, as a reader would type
 // them. After each section it checks what the text promises.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
-import { top } from '../lib/cluster.mjs';
+import { commitOf, fileOf, hasCommit } from '../../scripts/releases.mjs';
 import { pack, repack } from '../lib/deb.mjs';
 import { Guide, sectionsOf, upgrades } from '../lib/guide.mjs';
 import { postJson, request } from '../lib/http.mjs';
@@ -15,7 +14,6 @@ import { NameServer } from '../lib/name_server.mjs';
 import { noOldRelease, programOf } from '../lib/old_release.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
-const call = (name, ...args) => execFileSync(name, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 const limit = { timeout: deadline(120_000) };
 
 const guide = new Guide('by-hand.md');
@@ -211,12 +209,12 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
 
   // The unit is that of 0.1.0. upgrade.mjs covers its data, so any older program will do here.
   test('Upgrade from 0.1.0: as its manual had it installed', limit, async t => {
-    if (!release) return t.skip(noOldRelease);
+    if (!release || !hasCommit(commitOf('0.1.0'))) return t.skip(noOldRelease);
     await guide.lose(guide.machines);
     await guide.start('tea-1', '10.0.0.11', { 'new/livetea_new.deb': deb });
     const tea = named('tea-1');
     tea.copy(release, '/usr/bin/livetea');
-    await tea.must('cat >/etc/systemd/system/livetea.service', { input: call('git', '-C', top, 'show', '0628ad4:deploy/livetea.service') });
+    await tea.must('cat >/etc/systemd/system/livetea.service', { input: fileOf('0.1.0', 'deploy/livetea.service') });
     await tea.must(`chmod 755 /usr/bin/livetea
       mkdir /etc/livetea
       (umask 077 && livetea gen-secret >/etc/livetea/secret)

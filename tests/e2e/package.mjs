@@ -28,9 +28,13 @@ const without = (name, why = `${name} is not there`) => (has(name) ? false : why
 
 /* Makes an archive of the tree, including uncommitted changes. */
 function archive() {
+  fs.mkdirSync(source);
+  if (!fs.existsSync(path.join(top, '.git'))) { // this tree came from an archive itself
+    run('sh', ['-c', 'scripts/sources | tar -cT - | tar -xC "$0"', source], { cwd: top });
+    return;
+  }
   const git = ['-C', top, '-c', 'user.name=test', '-c', 'user.email=test@localhost'];
   const changed = run('git', [...git, 'stash', 'create']).trim();
-  fs.mkdirSync(source);
   run('tar', ['-x', '-C', source], { input: run('git', [...git, 'archive', changed || 'HEAD'], { encoding: 'buffer' }) });
 }
 

@@ -12,7 +12,7 @@ import { problem } from '../lib/machines.mjs';
 // The system is a layer over this machine's disk.
 const script = `
 mkdir work root livetea
-git -C "$0" ls-files -co --exclude-standard | tar -cC "$0" -T - | tar -xC livetea
+"$0/scripts/sources" | tar -cC "$0" -T - | tar -xC livetea
 mount -t tmpfs none work
 mkdir work/upper work/work
 mount -t overlay -o lowerdir=/,upperdir=$PWD/work/upper,workdir=$PWD/work/work none root

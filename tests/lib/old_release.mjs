@@ -6,11 +6,12 @@
 // The raft log contains the members' addresses, so the nodes of a fixture always use the same ones:
 // port 17077 on 127.77.1.1 to 127.77.1.3. That port is below those that the kernel assigns (from
 // 32768), so no other connection gets it by chance.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import zlib from 'node:zlib';
+import { commitOf, hasCommit } from '../../scripts/releases.mjs';
 import { Cluster, top } from './cluster.mjs';
 import { until } from './wait.mjs';
 
@@ -59,19 +60,16 @@ export function hooksOption(cluster, url) {
   return ['--node-hooks-file', file];
 }
 
-const commits = { '0.2.0': 'e9b484f', '0.3.0': '87dbc591', '0.4.0': 'b84c718b' };
-
 /* Returns the program of a release, built from this clone. Throws if it does not build. Returns
- * null if the clone lacks the commit, except in CI. */
+ * null if the release's commit is missing. */
 export function programOf(release) {
-  const commit = commits[release];
-  const hasCommit = spawnSync('git', ['-C', top, 'cat-file', '-e', `${commit}^{commit}`]).status === 0;
-  if (!hasCommit && !process.env.CI) return null;
-  return execFileSync(path.join(top, 'scripts/old-release'), [commit], { encoding: 'utf8' }).trim();
+  if (!hasCommit(commitOf(release))) return null;
+  const script = path.join(top, 'scripts/old-release');
+  return execFileSync(script, [release], { encoding: 'utf8' }).trim();
 }
 
 /* Why tests are skipped if programOf returns null. */
-export const noOldRelease = 'this clone lacks the commits of earlier releases';
+export const noOldRelease = 'needs an earlier release, which only a full git clone has';
 
 /* Saves the data of a cluster's stopped nodes, and their history, as a fixture. */
 export function keepAsFixture(cluster, format, kind, history) {

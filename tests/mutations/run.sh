@@ -22,9 +22,8 @@ pattern=${2-.}
 root=$(cd "$(dirname "$0")/../.." && pwd)
 copy=$(mktemp -d "${TMPDIR:-/tmp}/livetea-mutations.XXXXXX")
 trap 'rm -rf "$copy"' EXIT
-(cd "$root" && git ls-files -z | xargs -0 cp --parents -t "$copy")
+(cd "$root" && scripts/sources | xargs -d '\n' cp --parents -t "$copy")
 cd "$copy"
-git init -q # what looks for the files of the tree asks git
 if [ -e "$root/node_modules" ]; then ln -s "$root/node_modules" node_modules; fi
 
 # A compiler cache makes this much faster. These settings let the copy use the files of the tree.

@@ -1,8 +1,7 @@
 // `scripts/soak idle`: what a signed-in page sends while nobody does anything, beside a page of
 // release 0.3.0. The machines' packet filters count it, so requests of a service worker count too.
 // Fails if the page sends more.
-import { execFileSync } from 'node:child_process';
-import { top } from '../lib/cluster.mjs';
+import { fileOf } from '../../scripts/releases.mjs';
 import { Network, apart, problem } from '../lib/network.mjs';
 import { pause } from '../lib/wait.mjs';
 
@@ -14,8 +13,7 @@ if (problem()) throw new Error(problem());
 apart(import.meta.url);
 
 const how = { hasAccounts: true, hasCaddy: route !== 'direct' };
-const template = execFileSync('git', ['-C', top, 'show', '87dbc591:deploy/setup.caddy.in'],
-  { encoding: 'utf8' });
+const template = fileOf('0.3.0', 'deploy/setup.caddy.in');
 const networks = [await Network.start({ ...how, program: process.env.LIVETEA_OLD_BIN, template }),
   await Network.start({ ...how, hasMachineNames: route === 'names' })];
 for (const network of networks) await network.visit(network.nodes[0], '/lobby', { name: 'Kari' });
