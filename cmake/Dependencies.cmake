@@ -27,10 +27,13 @@ livetea_need(ZIP "libzip>=1.7")
 livetea_need(ZLIB "zlib>=1.2")
 livetea_need(BROTLI "libbrotlienc>=1.0")
 
-# libraft before 0.22 loses committed entries: docs/decisions/0002.
-pkg_check_modules(RAFT IMPORTED_TARGET "raft>=0.22")
+# Only the tested version of libraft will do: docs/decisions/0002.
+set(LIVETEA_RAFT_TESTED 0.22.1)
+unset(RAFT_FOUND CACHE) # the system may have upgraded it since the last run
+pkg_check_modules(RAFT IMPORTED_TARGET "raft=${LIVETEA_RAFT_TESTED}")
 if(NOT RAFT_FOUND)
-    message(FATAL_ERROR "Live Tea needs libraft 0.22 or newer: older ones lose committed entries. "
+    message(FATAL_ERROR "Live Tea needs libraft ${LIVETEA_RAFT_TESTED}. It changes the library's "
+        "private state, and is tested with no other version (docs/decisions/0002). "
         "On Debian 12 it comes from bookworm-backports. ${LIVETEA_SETUP}")
 endif()
 

@@ -75,6 +75,9 @@ set(CPACK_DEBIAN_PACKAGE_SECTION net)
 # Libraries and their versions are added by dpkg-shlibdeps. Time zones come from tzdata, and
 # the servers of webhooks and OpenID providers are checked against ca-certificates. Setup runs ss.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, iproute2, tzdata, systemd-standalone-sysusers | systemd-sysusers")
+# Any Debian revision of the tested libraft will do, but no other version: docs/decisions/0002.
+set(CPACK_DEBIAN_PACKAGE_BREAKS
+    "libraft0 (<< ${LIVETEA_RAFT_TESTED}), libraft0 (>= ${LIVETEA_RAFT_TESTED}.0~)")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "caddy (>= 2.6)")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_SOURCE_DIR}/cmake/NeedShlibdeps.cmake)

@@ -86,6 +86,14 @@ describe('the Debian package', () => {
     for (const name of ['libsodium', 'libcjose', 'libqrencode']) assert.ok(depends.some(text => text.startsWith(name)), depends.join());
   });
 
+  test('accepts each revision of the tested libraft, and no other version', () => {
+    const broken = [...run('dpkg-deb', ['-f', deb, 'Breaks']).matchAll(/libraft0 \((\S+) (.+?)\)/g)];
+    const isAccepted = version => broken.every(([, relation, bound]) =>
+      spawnSync('dpkg', ['--compare-versions', version, relation, bound]).status === 1);
+    const tested = ['0.22.1-1~bpo12+1', '0.22.1-1+b1', '0.22.1-2'];
+    assert.deepEqual(['0.22.0-1', ...tested, '0.22.2~rc1-1', '0.23.0-1'].filter(isAccepted), tested);
+  });
+
   test('passes lintian', { skip: onlyInAll.skip || without('lintian') }, () => {
     assert.equal(run('lintian', ['--allow-root', '--fail-on', 'error,warning', deb]), '');
   });
