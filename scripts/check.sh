@@ -136,6 +136,7 @@ valgrind) step valgrind check_valgrind ;;
     step mutations scripts/check-mutations.sh
     step attacks node tests/attack_list.mjs
     step scripts check_shell
+    step prettier scripts/format --check
     step lint node_modules/.bin/eslint .
     step types node_modules/.bin/tsc
     step_by codespell 2.2 spelling check_spelling

@@ -99,7 +99,7 @@ function findTests(file, words) {
   const text = fs.readFileSync(where, 'utf8');
   const names = file.endsWith('.c')
     ? [...text.matchAll(/^static void (\w+)\(void \*\*state\)/gm)].map(([, name]) => name)
-    : [...text.matchAll(/\b(?:test|describe)\((['`])((?:\\.|(?!\1).)*)\1/g)].map(([, , name]) => name.replaceAll("\\'", "'"));
+    : [...text.matchAll(/\b(?:test|describe)\(\s*(['`])((?:\\.|(?!\1).)*)\1/g)].map(([, , name]) => name.replaceAll("\\'", "'"));
   const starts = /^S-\d+ $/.test(words);
   return names.filter(name => (starts ? name.startsWith(words) : name.includes(words))).map(name => `${shown}: ${name}`);
 }
