@@ -450,7 +450,7 @@ export class Cluster {
     const { deaths } = this;
     const tails = deaths.map(({ node, code, signal }) =>
       `${node} ended by itself (${code ?? signal}). ${this.nodes.find(one => one.name === node).logTail(60)}`);
-    const reports = this.nodes.map(node => node.log()).join('\n').match(/ERROR: (Address|Thread|Leak|Undefined)\w*Sanitizer.*|runtime error: .*/g);
+    const reports = this.nodes.map(node => node.log()).join('\n').match(/(ERROR|WARNING): \w+Sanitizer.*|runtime error: .*/g);
     dirs.delete(this.dir);
     if (!keep) fs.rmSync(this.dir, { recursive: true, force: true });
     else console.error(`data and logs are in ${this.dir}`);
