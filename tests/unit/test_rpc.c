@@ -727,14 +727,38 @@ static void for_one_more_than_may_be_in_the_middle_of_a_handshake_the_oldest_goe
         leave(&strangers[i]);
 }
 
+static void on_waited(uv_timer_t *timer)
+{
+    uv_close((uv_handle_t *)timer, NULL);
+}
+
+/* Runs the loop for `ms`, or until the stranger is closed. Timers fire in the order of their times,
+ * so a deadline within `ms` has fired by then, however busy the machine is. */
+static void wait_for_close(const struct stranger *stranger, uint64_t ms)
+{
+    uv_timer_t timer;
+    uv_timer_init(&loop, &timer);
+    uv_timer_start(&timer, on_waited, ms, 0);
+    while (!stranger->is_over && !uv_is_closing((uv_handle_t *)&timer))
+        uv_run(&loop, UV_RUN_ONCE);
+    if (!uv_is_closing((uv_handle_t *)&timer)) on_waited(&timer);
+    uv_run(&loop, UV_RUN_NOWAIT);
+}
+
 static void who_says_nothing_is_closed_at_the_deadline(void **state)
 {
     (void)state;
+    enum { DELIVERY_MS = 100 };
     struct stranger stranger;
+    uv_update_time(&loop);
+    uint64_t called_ms = uv_now(&loop);
     call(&stranger);
     say(&stranger, "LVTEAC01", 8);
-    while (!stranger.is_over)
-        uv_run(&loop, UV_RUN_ONCE);
+    wait_for_close(&stranger, DELIVERY_MS); /* the node accepts, and its deadline begins */
+    wait_for_close(&stranger, LINK_DEADLINE_MS);
+    wait_for_close(&stranger, DELIVERY_MS); /* the stranger reads the end */
+    assert_true(stranger.is_over);
+    assert_true(uv_now(&loop) - called_ms >= LINK_DEADLINE_MS);
     leave(&stranger);
 }
 
