@@ -12,6 +12,7 @@ import { postJson, request } from '../lib/http.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { noOldRelease, programOf } from '../lib/old_release.mjs';
+import { story } from '../lib/story.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -77,6 +78,8 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     await browser?.stop();
     await guide.lose(guide.machines);
   }, limit);
+
+  const test = story('an operator follows it');
 
   test('Install: a chat that survives one of its machines', limit, async () => {
     assert.match(await guide.follow('Install'), /All 3 nodes are up\. Any one may fail\./);

@@ -7,9 +7,10 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe } from 'node:test';
 import { Cluster, run } from '../lib/cluster.mjs';
 import { onlyInAll } from '../lib/scope.mjs';
+import { story } from '../lib/story.mjs';
 import { addPerson, enable, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -115,6 +116,8 @@ describe('files on the command line', () => {
     for (const [name, bytes] of Object.entries(samples)) fs.writeFileSync(place(name), bytes);
   }, limit);
   after(() => cluster?.down(), limit);
+
+  const test = story('files are sent, backed up and restored');
 
   test('a history without files needs no folder and no option', limit, async () => {
     await send('plain', '--as', 'Kari');

@@ -14,6 +14,7 @@ import { sectionsOf } from '../lib/guide.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { StandIn } from '../lib/providers.mjs';
+import { story } from '../lib/story.mjs';
 import { password } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -90,6 +91,8 @@ else if (apart(import.meta.url)) describe('green', () => {
     await signIn(one);
   }, limit);
   after(() => authority?.stop());
+
+  const test = story('one thing after another breaks and is mended');
 
   test('new machines are green, also with certificates that last only an hour', limit, async () => {
     for (const machine of [one, two, three]) await until('it has been checked', () => machine.must('grep -x 0 /var/lib/livetea/check-https'), 30_000, 200);

@@ -14,6 +14,7 @@ import { pack } from '../lib/deb.mjs';
 import { Guide, changes, upgrades } from '../lib/guide.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
+import { story } from '../lib/story.mjs';
 import { password } from '../lib/team.mjs';
 import { deadline, pause, until } from '../lib/wait.mjs';
 
@@ -87,15 +88,6 @@ while True: sys.stdout.buffer.write(listener.recv(1 << 17)); sys.stdout.flush()`
   return heard;
 }
 
-/* After a failure, the later cases could only wait in vain. */
-let hasFailed = false;
-const step = (name, work) => test(name, limit, async t => {
-  if (hasFailed) return t.skip('an earlier case has failed');
-  hasFailed = true;
-  await work(t);
-  hasFailed = false;
-});
-
 const why = process.env.LIVETEA_MACHINES ? null : problem();
 if (why) test('the guide', { skip: why }, () => {});
 else if (apart(import.meta.url)) describe('the guide', () => {
@@ -112,6 +104,8 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await browser?.stop();
     await guide.lose(guide.machines);
   }, limit);
+
+  const step = story('an operator follows it', limit);
 
   step('One server: from the package to the first message over https', async t => {
     const since = Date.now(), said = await guide.follow('One server');

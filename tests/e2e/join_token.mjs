@@ -5,9 +5,10 @@ import { createDecipheriv, createHash, createHmac, randomBytes } from 'node:cryp
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { Cluster, Node, differences, freePorts, run } from '../lib/cluster.mjs';
 import { remove, votersAre } from '../lib/members.mjs';
+import { story } from '../lib/story.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -72,6 +73,8 @@ before(async () => {
   for (let i = 0; i < 20; i++) await first.post('lobby', `message ${i}`);
 }, limit);
 after(() => cluster?.down(), limit);
+
+const test = story('nodes join with tokens');
 
 test('S-48 a node gets the secret and the shared settings, unreadable on the way, and votes', limit, async t => {
   used = await invite();

@@ -8,6 +8,7 @@ import { pack } from '../lib/deb.mjs';
 import { request } from '../lib/http.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
+import { story } from '../lib/story.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -48,6 +49,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     tea = await start(1);
   }, limit);
   after(() => authority?.stop());
+
+  const test = story('machines are set up');
 
   test('--dry-run lists the steps', limit, () => assertChangesNothing(async () => {
     const said = await tea.must(`livetea setup ${chat} --dry-run`);

@@ -6,6 +6,7 @@ import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { readUpTo } from '../lib/read_positions.mjs';
 import { mustAskRoom } from '../lib/requests.mjs';
+import { story } from '../lib/story.mjs';
 import { addPerson, must, operate, password, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -93,6 +94,8 @@ describe('with accounts', () => {
     await Promise.all([kari, phone, ola].map(tab => tab?.context.close()));
     await cluster?.down();
   }, limit);
+
+  const test = story('a team uses the sidebar');
 
   test('a private room is created in the page, and appears on all devices of its members', limit, async () => {
     await ola.page.getByRole('link', { name: 'Browse or create rooms' }).click();
@@ -403,6 +406,8 @@ describe('in an open cluster', () => {
     await priya?.context.close();
     await cluster?.down();
   }, limit);
+
+  const test = story('visitors use the sidebar');
 
   test('mentions wait for a browser with a name, and new rooms stand out', limit, async () => {
     await say('Priya Patel', 'old', 'before she came, @Priya');

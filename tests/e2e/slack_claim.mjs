@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe } from 'node:test';
 import { Cluster, run } from '../lib/cluster.mjs';
 import { goOffline } from '../lib/offline.mjs';
 import { outputOf } from '../lib/requests.mjs';
 import { message, room, user, writeFolder } from '../lib/slack_export.mjs';
+import { story } from '../lib/story.mjs';
 import { Guest, ask, must, operate, password, signIn } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -70,6 +71,8 @@ describe('imported people', { skip, timeout: deadline(600_000) }, () => {
     await provider?.stop();
     await cluster?.down();
   });
+
+  const test = story('they claim their accounts');
 
   test('each active person gets one link, which lasts 14 days', async () => {
     [links] = await invite();
@@ -177,6 +180,8 @@ describe('claiming by a verified address', { skip, timeout: deadline(300_000) },
     await provider?.stop();
     await cluster?.down();
   });
+
+  const test = story('they sign in at a provider');
 
   test('it needs the setting, works once, and ends the link', async () => {
     const link = (await operate(cluster, 'POST /api/accounts/kari/reset', { unclaimed: true })).url;

@@ -13,6 +13,7 @@ import { Guide } from '../lib/guide.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { message, room, user, writeZip } from '../lib/slack_export.mjs';
+import { story } from '../lib/story.mjs';
 import { password } from '../lib/team.mjs';
 import { deadline } from '../lib/wait.mjs';
 
@@ -74,6 +75,8 @@ else if (apart(import.meta.url)) describe('moving from Slack', () => {
     standIn.closeAllConnections();
     await guide.lose(guide.machines);
   }, limit);
+
+  const test = story('a team moves');
 
   test('fetch keeps only whole files, waits after 429, and goes on in a second run', limit, async () => {
     const zip = makeExport('faults', [...['FGOOD', 'FGOOD', 'FBUSY', 'FPAGE', 'FSHORT', 'FLONG', 'FCUT', 'FAWAY', 'FGONE'].map(id => file(id)),

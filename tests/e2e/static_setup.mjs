@@ -8,6 +8,7 @@ import { top } from '../lib/cluster.mjs';
 import { Machine, apart, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { staticProgram } from '../lib/static.mjs';
+import { story } from '../lib/story.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -37,6 +38,8 @@ else if (apart(import.meta.url)) describe('setup from the static program', () =>
     one = await start(1);
   }, limit);
   after(() => authority?.stop());
+
+  const test = story('machines are set up');
 
   test('--dry-run lists what it would install, and installs nothing', limit, async () => {
     assert.match(await type(one, `./livetea setup ${chat} --dry-run`), /would write \/usr\/local\/bin\/livetea\n/);

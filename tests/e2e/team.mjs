@@ -1,10 +1,11 @@
 // A team in real browsers, on three nodes with three host names. The cases build on each other.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { assertError } from '../lib/http.mjs';
 import { transferTo } from '../lib/members.mjs';
+import { story } from '../lib/story.mjs';
 import { ask, enable, must, operate, password, signIn } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -56,6 +57,8 @@ after(async () => {
     await cluster?.down();
   }
 }, limit);
+
+const test = story('a team uses three nodes');
 
 test('from a link to the first message; bad input keeps what was typed', limit, async () => {
   kari = await open(link);

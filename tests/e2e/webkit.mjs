@@ -1,10 +1,11 @@
 // The most important actions in Safari's engine, as near to Safari 16.4 as it gets
 // (docs/decisions/0034). The tests share one page, and run in this order.
 import assert from 'node:assert/strict';
-import { after, afterEach, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe } from 'node:test';
 import { drawing } from '../lib/drawings.mjs';
 import { place, sample, tone, withExif } from '../lib/file_sender.mjs';
 import { download, upload } from '../lib/files.mjs';
+import { story } from '../lib/story.mjs';
 import { addPerson, addRooms, must, password, startTeam, tokenOf } from '../lib/team.mjs';
 import { until } from '../lib/wait.mjs';
 import { keys, noWebKit, WebKit } from '../lib/webkit.mjs';
@@ -52,6 +53,8 @@ describe('WebKit', { skip: noWebKit }, () => {
   });
 
   afterEach(async () => assert.deepEqual(await tab.evaluate(() => window.errors.splice(0)), []));
+
+  const test = story('somebody uses the chat');
 
   test('signs in, sends, and reads what others send', async () => {
     await tab.goto(`${node.url}/-/sign-in`);

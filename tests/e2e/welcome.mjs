@@ -1,9 +1,10 @@
 // The first five minutes of a team: its founder, an invitation, and a newcomer's notifications.
 // The cases build on each other. LIVETEA_PICTURES=FOLDER also saves screenshots.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { PushService, pushArgs } from '../lib/push_service.mjs';
+import { story } from '../lib/story.mjs';
 import { numberOf, subscribe } from '../lib/subscribers.mjs';
 import { addPerson, Guest, must, operate, password, signIn, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -68,6 +69,8 @@ after(async () => {
     await service?.stop();
   }
 }, limit);
+
+const test = story('new people arrive');
 
 test('the founder names the team, and has copied a link for everybody after two clicks', limit, async () => {
   kari = await open(cluster.link);

@@ -15,6 +15,7 @@ import { cookieOf } from '../lib/http.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { StandIn, clientSecret } from '../lib/providers.mjs';
+import { story } from '../lib/story.mjs';
 import { password } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -127,15 +128,6 @@ function giveCertificate(machine, seconds) {
   trusted.push(fs.readFileSync(`${dir}/chat.pem`));
 }
 
-/* After a failure, the later cases could only wait in vain. */
-let hasFailed = false;
-const step = (name, work) => test(name, limit, async t => {
-  if (hasFailed) return t.skip('an earlier case has failed');
-  hasFailed = true;
-  await work(t);
-  hasFailed = false;
-});
-
 const why = process.env.LIVETEA_MACHINES ? null : problem();
 if (why) test('a year', { skip: why }, () => {});
 else if (apart(import.meta.url)) describe('a year', () => {
@@ -165,6 +157,8 @@ else if (apart(import.meta.url)) describe('a year', () => {
     await provider?.stop();
     await guide.lose(guide.machines);
   }, limit);
+
+  const step = story('an operator keeps the chat running', limit);
 
   step('one server', async () => {
     const [tea] = guide.machines, link = /\/-\/join\/\S+/.exec(await guide.follow('One server'))[0];
