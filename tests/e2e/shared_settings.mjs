@@ -5,12 +5,13 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { Cluster, Node, freePorts, run } from '../lib/cluster.mjs';
 import { transfer } from '../lib/files.mjs';
 import { request } from '../lib/http.mjs';
 import { goOffline } from '../lib/offline.mjs';
 import { CONTACT, PushService } from '../lib/push_service.mjs';
+import { story } from '../lib/story.mjs';
 import { subscribe } from '../lib/subscribers.mjs';
 import { addPerson, askOnce, enable, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -66,6 +67,8 @@ after(async () => {
   receiver.close();
   await Promise.all([service?.stop(), provider?.stop(), elsewhere?.down(), cluster?.down()]);
 }, limit);
+
+const test = story('an operator shares settings', { skip });
 
 test('a limit holds on all nodes at once, also without accounts', limit, async () => {
   assert.equal(await config('set files.max_size 1kb chat.message_max 50 chat.rate 0'),

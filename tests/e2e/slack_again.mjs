@@ -358,7 +358,7 @@ describe('a chat that was used before any import', () => {
 });
 
 const old = programOf('0.3.0');
-test('an import by release 0.3.0 is matched by its messages, or refused', { ...limit, skip: !old && 'this clone lacks commit 87dbc591' }, async t => {
+test('an import by release 0.3.0 is matched by its messages, or refused', { ...limit, skip: !old && 'this clone lacks release 0.3.0' }, async t => {
   const site = await Site.open(t), built = { bot_id: 'B1', username: 'ci' };
   const lists = { 'users.json': [user('U1', 'kari'), user('U2', 'ola')], 'channels.json': [room('C1', 'general', ['U1', 'U2'])], 'groups.json': [room('G1', 'board', ['U1'])] };
   const first = site.zip({ ...lists, [`general/${day}`]: [message(1, 'U2', 'old general'), message(2, undefined, 'built', built)], [`board/${day}`]: [message(3, 'U1', 'old board')] });
