@@ -53,6 +53,7 @@ livetea_e2e(promises core ELECTIONS)
 livetea_e2e(conversation core ELECTIONS)
 livetea_e2e(try_it core ELECTIONS)
 livetea_e2e(page_tokens core)
+livetea_e2e(frozen_fixtures core)
 livetea_e2e(stock_clients core)
 livetea_e2e(mentions core)
 foreach(name checkers search hooks hidden_room names rooms_api api_changes commands entry_points)
@@ -65,7 +66,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
         new_credentials reserved_names restore_place slack_mistakes unavailable warnings
-        wrong_date ws_cases years)
+        slack_ts ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")
@@ -83,7 +84,7 @@ foreach(name uploads old_pages login oidc installed access by_hand guide green a
         attacks backup compose damage disk_full files_api files_cluster install package proxies push
         second_factor setup slack_api slack_claim slack_ids slack_move smuggling team_api team_switch threads_api upgrade
         upgrade_team watching year reserve moving provider_decides shared_settings audit bot_failover
-        leavers old_sessions upgrade_bots upgrade_mentions repository)
+        leavers old_sessions upgrade_bots upgrade_mentions repository wrong_date)
     livetea_e2e(${name} system)
 endforeach()
 

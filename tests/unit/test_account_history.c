@@ -461,7 +461,6 @@ static void copy_file(const char *from, const char *to)
     assert_int_equal(fclose(out), 0);
 }
 
-/* LIVETEA_MAKE_FIXTURE=1 writes the file anew. After the format's release it must not change. */
 static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
 {
     struct fixture *fixture = *state;
@@ -469,7 +468,6 @@ static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
     add_every_kind(fixture);
     store_the_rest(fixture);
     event_store_close(fixture->store);
-    if (getenv("LIVETEA_MAKE_FIXTURE") != NULL) copy_file(fixture->file, FIXTURE);
     copy_file(FIXTURE, fixture->file);
     open_store(fixture);
     check_through_restarts(fixture, has_same_accounts);
