@@ -11,7 +11,7 @@ export async function requestPush(method, body, path = "") {
   if (!value?.status) {
     const headers = { "content-type": "application/json" };
     value = await fetch(`/api/me/push${path}`, { method, headers, body: JSON.stringify(body) })
-      .then(async answer => ({ ...await answer.json(), status: answer.status }))
+      .then(async answer => ({ ...(await answer.json()), status: answer.status }))
       .catch(() => ({}));
   }
   const { status, message = "The server did not respond. Try again." } = value;

@@ -15,9 +15,15 @@ function ask({ say }, event, payload) {
   let listener = 0;
   return new Promise(resolve => {
     const fail = () => resolve({ refused: NO_RESPONSE });
-    const push = () => say.push(event, payload)
-      .receive("ok", resolve).receive("error", fail).receive("timeout", fail);
-    listener = say.onError(() => { push(); });
+    const push = () =>
+      say
+        .push(event, payload)
+        .receive("ok", resolve)
+        .receive("error", fail)
+        .receive("timeout", fail);
+    listener = say.onError(() => {
+      push();
+    });
     push();
   }).finally(() => say.off("phx_error", listener));
 }
@@ -37,8 +43,11 @@ export function upload(world, body) {
  * @param {HTMLFormElement} form @param {string} deed  its field "do" @param {string} [error] */
 function show(form, deed, error) {
   for (const old of document.querySelectorAll("#form-page p.said[role]")) old.remove();
-  const said = Object.assign(document.createElement("p"), { textContent: error ?? "Saved.",
-    className: error ? "said bad" : "said", role: error ? "alert" : "status" });
+  const said = Object.assign(document.createElement("p"), {
+    textContent: error ?? "Saved.",
+    className: error ? "said bad" : "said",
+    role: error ? "alert" : "status",
+  });
   said.style.setProperty("margin-top", "1rem");
   (form.closest("ul") ?? form).after(said);
   said.scrollIntoView({ block: "nearest" });
@@ -60,8 +69,9 @@ export async function send(world, form, button) {
   /** @type {Record<string, string>} */
   const fields = Object.fromEntries(/** @type {any} */ (new FormData(form)));
   if (button?.name) fields[button.name] = button.value;
-  const { pathname, search } = new URL(form.action), back = pathname + search;
-  const node = await world.isHomeReady() || world.pageAt();
+  const { pathname, search } = new URL(form.action),
+    back = pathname + search;
+  const node = (await world.isHomeReady()) || world.pageAt();
   if (form.method === "get") return world.load(node, `${pathname}?${new URLSearchParams(fields)}`);
   if (node === location.origin) return post(node, fields, back);
   if (new URL(node).hostname !== location.hostname) {

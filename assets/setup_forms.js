@@ -19,7 +19,8 @@ function take(event, { target, submitter }) {
   if (!hasMoved()) return;
   // An old node takes only the form itself, and needs the cookie for it.
   if (resume.isOldNode) {
-    const form = /** @type {HTMLFormElement} */ (target), url = new URL(form.action);
+    const form = /** @type {HTMLFormElement} */ (target),
+      url = new URL(form.action);
     const hasCookie = new URL(pageAt()).hostname === location.hostname;
     if (!hasCookie || form.method !== "post") return;
     revealOrigin();
@@ -44,9 +45,14 @@ addEventListener("livetea:picture", event => {
   detail.token = rare("forms").then(({ upload }) => upload(world, detail.body));
 });
 addEventListener("livetea:push", event => {
-  const { detail } = /** @type {CustomEvent} */ (event), { request, fields } = detail;
-  if (hasMoved()) detail.reply = new Promise(resolve => {
-    say.push("push", { request, fields }, PUSH_MS)
-      .receive("ok", resolve).receive("error", resolve).receive("timeout", resolve);
-  });
+  const { detail } = /** @type {CustomEvent} */ (event),
+    { request, fields } = detail;
+  if (hasMoved())
+    detail.reply = new Promise(resolve => {
+      say
+        .push("push", { request, fields }, PUSH_MS)
+        .receive("ok", resolve)
+        .receive("error", resolve)
+        .receive("timeout", resolve);
+    });
 });

@@ -14,14 +14,15 @@ export const resume = {
 };
 
 function renew() {
-  if (outbox.ask) say.push("resume_token", {}).receive("ok", ({ token }) => {
-    resume.isOldNode = token === undefined;
-    if (token) resume.token = token;
-  });
+  if (outbox.ask)
+    say.push("resume_token", {}).receive("ok", ({ token }) => {
+      resume.isOldNode = token === undefined;
+      if (token) resume.token = token;
+    });
 }
 hooks.joined.push(renew);
 setInterval(renew, RENEW_MS);
-addToJoins(live.socket, () => resume.token ? { resume: resume.token } : {});
+addToJoins(live.socket, () => (resume.token ? { resume: resume.token } : {}));
 
 // The sign-in page may open at another node, where it cannot close this origin's offline page.
 live.socket.onMessage((/** @type {any} */ { topic, payload }) => {

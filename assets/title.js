@@ -7,12 +7,14 @@
  * @param {string} frame @param {(message: any) => void} deliver */
 export function decodeAndShowTitle(frame, deliver) {
   const [join_ref, ref, topic, event, payload] = JSON.parse(frame);
-  const diff = event === "diff" ? payload : payload.response?.rendered ?? payload.response?.diff;
+  const diff = event === "diff" ? payload : (payload.response?.rendered ?? payload.response?.diff);
   if (diff?.t) {
     const title = diff.t + (document.querySelector("title")?.dataset.suffix ?? "");
     delete diff.t;
     // Later, or the history entry of the room that is being left would get it.
-    setTimeout(() => { document.title = title; });
+    setTimeout(() => {
+      document.title = title;
+    });
   }
   deliver({ join_ref, ref, topic, event, payload });
 }

@@ -14,7 +14,9 @@ const earlier = formatsFrom(1).slice(0, -1);
 
 /** @param {string} file */
 const sumOf = file =>
-  createHash('sha256').update(fs.readFileSync(path.join(fixtures, file))).digest('hex');
+  createHash('sha256')
+    .update(fs.readFileSync(path.join(fixtures, file)))
+    .digest('hex');
 
 test('each format before the newest is frozen', () => {
   assert.deepEqual(earlier.filter(isFrozen), earlier, 'see the top of tests/fixtures/make.mjs');
@@ -29,6 +31,8 @@ test('make.mjs refuses a frozen format', () => {
 test('no frozen fixture has a changed, missing or added file', () => {
   const frozen = frozenFiles();
   const roots = new Set(Object.keys(frozen).map(file => file.split('/')[0]));
-  const files = execFileSync('find', [...roots, '-type', 'f'], options).trim().split('\n');
+  const files = execFileSync('find', [...roots, '-type', 'f'], options)
+    .trim()
+    .split('\n');
   assert.deepEqual(Object.fromEntries(files.map(file => [file, sumOf(file)])), frozen);
 });

@@ -10,20 +10,36 @@ const problem = goOffline(import.meta.url);
 const { StandIn } = await import('../lib/providers.mjs');
 const { Team, Visitor, password } = await import('../lib/provider_team.mjs');
 
-const fakeTime = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`)
+const fakeTime = fs
+  .readdirSync('/usr/lib')
+  .map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`)
   .find(file => fs.existsSync(file));
 const skip = problem || (!fakeTime && 'libfaketime is not installed');
 
 describe('an administrator from the provider', { skip }, () => {
-  const team = new Team(), allow = 'group:chat';
-  const later = by => team.configure({ allow, env: { LD_PRELOAD: fakeTime, FAKETIME: by,
-    DONT_FAKE_MONOTONIC: '1', NO_FAKE_STAT: '1', FAKETIME_DISABLE_SHM: '1',
-    ASAN_OPTIONS: 'verify_asan_link_order=0' } });
-  const inGroups = groups => { team.provider.faults = { claims: all => ({ ...all, groups }) }; };
+  const team = new Team(),
+    allow = 'group:chat';
+  const later = by =>
+    team.configure({
+      allow,
+      env: {
+        LD_PRELOAD: fakeTime,
+        FAKETIME: by,
+        DONT_FAKE_MONOTONIC: '1',
+        NO_FAKE_STAT: '1',
+        FAKETIME_DISABLE_SHM: '1',
+        ASAN_OPTIONS: 'verify_asan_link_order=0',
+      },
+    });
+  const inGroups = groups => {
+    team.provider.faults = { claims: all => ({ ...all, groups }) };
+  };
   const linkOf = async (...question) => new URL((await must(team.node, ...question)).url).pathname;
   const open = link => new Visitor(team).send(team.url + link);
-  const tokenOf = async one => /id="secret"[^>]* value="([^"]+)"/
-    .exec((await one.submit('/-/settings', { do: 'token' })).text)[1];
+  const tokenOf = async one =>
+    /id="secret"[^>]* value="([^"]+)"/.exec(
+      (await one.submit('/-/settings', { do: 'token' })).text,
+    )[1];
   let boss, message, links;
 
   async function enter(login, role = 'admin') {
@@ -48,8 +64,10 @@ describe('an administrator from the provider', { skip }, () => {
     const one = new Visitor(team);
     await one.submit('/-/sign-in?password', { do: 'sign-in', login: 'late', password });
     const token = await tokenOf(one);
-    await one.comeBack('late',
-      one.submit('/-/settings', { do: 'link', password, end_token: 'true' }));
+    await one.comeBack(
+      'late',
+      one.submit('/-/settings', { do: 'link', password, end_token: 'true' }),
+    );
     assert.equal((await one.send(`${team.url}/api/rooms`)).status, 200);
     assert.equal((await ask(team.node, 'GET /api/me', token)).status, 401);
   });
@@ -74,8 +92,14 @@ describe('an administrator from the provider', { skip }, () => {
   test('can raise the rule, but not lower it', async t => {
     t.after(() => team.accounts('require', 'provider', '--yes'));
     const set = rule => ask(team.node, 'POST /api/sign-in-rule', boss, { rule, confirm: true });
-    for (const [rule, status] of [['second-factor', 200], ['any', 403], ['provider', 200],
-      ['provider', 200], ['second-factor', 403], ['any', 403]])
+    for (const [rule, status] of [
+      ['second-factor', 200],
+      ['any', 403],
+      ['provider', 200],
+      ['provider', 200],
+      ['second-factor', 403],
+      ['any', 403],
+    ])
       assert.equal((await set(rule)).status, status, rule);
   });
 
@@ -85,10 +109,14 @@ describe('an administrator from the provider', { skip }, () => {
     for (const role of ['member', 'admin'])
       links.push(await linkOf('POST /api/invitations', boss, { role, expires_in: 90 * 86_400 }));
     await later('+25h');
-    for (const [what, body] of [['POST /api/invitations'], ['POST /api/bots', { name: 'spy' }],
-      ['POST /api/accounts/kari/role', { role: 'admin' }], ['GET /api/audit'],
+    for (const [what, body] of [
+      ['POST /api/invitations'],
+      ['POST /api/bots', { name: 'spy' }],
+      ['POST /api/accounts/kari/role', { role: 'admin' }],
+      ['GET /api/audit'],
       [`DELETE /api/rooms/lobby/messages/${message.number}`],
-      ['DELETE /api/rooms/lobby/members/kari'], ['PATCH /api/rooms/lobby', { name: 'gone' }],
+      ['DELETE /api/rooms/lobby/members/kari'],
+      ['PATCH /api/rooms/lobby', { name: 'gone' }],
       ['PATCH /api/rooms/lobby', { archived: true }],
       ['PATCH /api/rooms/lobby', { default: false }],
     ]) {
@@ -113,7 +141,8 @@ describe('an administrator from the provider', { skip }, () => {
   test('keeps both for seven days under another rule', async () => {
     await team.accounts('require', 'any', '--yes');
     await later('+6d');
-    const guest = new Guest(team.node), operators = await team.invite();
+    const guest = new Guest(team.node),
+      operators = await team.invite();
     assert.match((await guest.open(links.at(-1))).html, /You are invited/);
     await must(team.node, 'GET /api/audit', boss);
     await later('+9d');

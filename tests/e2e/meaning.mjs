@@ -7,10 +7,17 @@ import { addPerson, addRooms, must, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
-const names = { 'dana.levi': 'דנה לוי', hopson: 'Ann Hopson', rt: "Thomé O'Neil", sato: '佐藤健太' };
+const names = {
+  'dana.levi': 'דנה לוי',
+  hopson: 'Ann Hopson',
+  rt: "Thomé O'Neil",
+  sato: '佐藤健太',
+};
 let cluster, node, browser, tab, token;
 
-const press = async (...keys) => { for (const key of keys) await tab.page.keyboard.press(key); };
+const press = async (...keys) => {
+  for (const key of keys) await tab.page.keyboard.press(key);
+};
 const say = (text, more) => must(node, 'POST /api/rooms/tea/messages', token, { text, ...more });
 const offered = login => tab.page.locator('#complete [role=option]', { hasText: `@${login}` });
 const textOf = selector => tab.page.locator(selector).last().textContent();
@@ -18,8 +25,10 @@ const textOf = selector => tab.page.locator(selector).last().textContent();
 async function reached(text) {
   const { number } = await say(text);
   const message = await until('the message', async () =>
-    (await must(node, 'GET /api/rooms/tea/messages', token)).messages
-      .find(one => one.number === number));
+    (await must(node, 'GET /api/rooms/tea/messages', token)).messages.find(
+      one => one.number === number,
+    ),
+  );
   return message.mentions?.map(one => one.login) ?? [];
 }
 
@@ -46,14 +55,43 @@ beforeEach(() => tab.box.fill(''), limit);
 after(() => Promise.all([browser?.stop(), cluster?.down()]), limit);
 
 test('completion offers a person exactly where the server reads a mention', limit, async () => {
-  const starts = ['', 'ל', 'לְ', 'ל-', 'و', 'لـ', '见', 'と', 'ｶ', '𠮷', '님', 'ที่', 'ក', '❤️', '1️⃣',
-    '(', 'Thanks.', 'cc+', '#', 'a', '7', 'é', 'я', 'को', 'ａ', '²', '\u200c', '@', 'WWW.tea.test/'];
+  const starts = [
+    '',
+    'ל',
+    'לְ',
+    'ל-',
+    'و',
+    'لـ',
+    '见',
+    'と',
+    'ｶ',
+    '𠮷',
+    '님',
+    'ที่',
+    'ក',
+    '❤️',
+    '1️⃣',
+    '(',
+    'Thanks.',
+    'cc+',
+    '#',
+    'a',
+    '7',
+    'é',
+    'я',
+    'को',
+    'ａ',
+    '²',
+    '\u200c',
+    '@',
+    'WWW.tea.test/',
+  ];
   await tab.box.fill('@ד');
   await offered('dana.levi').waitFor(); // from now on the page knows her without the server
   const wrong = [];
   for (const start of starts) {
     await tab.box.fill(`${start}@ד`);
-    const isOffered = await offered('dana.levi').count() > 0;
+    const isOffered = (await offered('dana.levi').count()) > 0;
     if (isOffered) await press('Tab');
     const text = isOffered ? await tab.text : `${start}@dana.levi`;
     if ((await reached(text)).includes('dana.levi') !== isOffered) wrong.push(text);
@@ -73,18 +111,24 @@ test('Enter takes a match inside a word only after an arrow key', limit, async (
   await tab.sees('paging @ops');
   await tab.isEmpty();
   await tab.say('working @home'); // Enter may come before the list
-  const chosen = [['@ops', 'hopson', 'ArrowDown', 'Enter'], ['@home', 'rt', 'Tab'],
-    ['@hop', 'hopson', 'Enter'], ['@neil', 'rt', 'Enter'], ['@健太', 'sato', 'Enter']];
+  const chosen = [
+    ['@ops', 'hopson', 'ArrowDown', 'Enter'],
+    ['@home', 'rt', 'Tab'],
+    ['@hop', 'hopson', 'Enter'],
+    ['@neil', 'rt', 'Enter'],
+    ['@健太', 'sato', 'Enter'],
+  ];
   for (const [text, login, ...keys] of chosen) {
     await tab.box.fill(text);
     await offered(login).waitFor();
     await press(...keys);
-    await until(`${text} is completed`, async () => await tab.text === `@${login} `);
+    await until(`${text} is completed`, async () => (await tab.text) === `@${login} `);
   }
 });
 
 test('copied text keeps its strikes', limit, async () => {
-  const { number } = await say('Do ~~**not** ever~~ stop'), line = tab.page.locator(`#m-${number}`);
+  const { number } = await say('Do ~~**not** ever~~ stop'),
+    line = tab.page.locator(`#m-${number}`);
   assert.equal(await line.evaluate(one => window.livetea.Lines.text(one)), 'Do ~~not ever~~ stop');
   const parts = { '.body': 'Do ~~not ever~~ stop', del: '~~not ever~~', strong: '~~not~~' };
   for (const [selector, text] of Object.entries(parts)) {
@@ -98,7 +142,8 @@ test('copied text keeps its strikes', limit, async () => {
 });
 
 test('quotes, link previews and the home page keep strikes', limit, async () => {
-  const text = 'Do ~~not~~ restart the database', { number } = await say(text);
+  const text = 'Do ~~not~~ restart the database',
+    { number } = await say(text);
   await say(`See ${node.url}/tea/${number}`, { reply_to: number });
   assert.match(await textOf('#messages .body > .quote'), new RegExp(text));
   assert.match(await textOf('#messages .linked'), new RegExp(text));

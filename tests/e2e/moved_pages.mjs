@@ -46,10 +46,16 @@ async function visit(path) {
   await tab.page.addInitScript(shortenMinutes);
   await tab.signIn(cluster, home.link.url, 'Kari');
   await tab.open(home.link.url + path);
-  await until('the worker runs, and the page has joined', () => tab.page.evaluate(() =>
-    !!navigator.serviceWorker.controller && !!window.livetea.outbox.ask));
+  await until('the worker runs, and the page has joined', () =>
+    tab.page.evaluate(() => !!navigator.serviceWorker.controller && !!window.livetea.outbox.ask),
+  );
   // The reply with the resume token comes before this one.
-  await tab.page.evaluate(() => new Promise(done => { window.liveSocket.socket.ping(done); }));
+  await tab.page.evaluate(
+    () =>
+      new Promise(done => {
+        window.liveSocket.socket.ping(done);
+      }),
+  );
   return tab;
 }
 
@@ -69,10 +75,18 @@ async function signIn(tab) {
 
 const press = (tab, name) => tab.page.getByRole('button', { name, exact: true }).click();
 const isSaved = tab => tab.page.locator('.said', { hasText: /saved/i }).waitFor();
-const me = () => cluster.level().then(() => must(far, 'GET /api/me', kari)).then(JSON.stringify);
-const hasDraft = (tab, text) => until('the draft is there', async () => await tab.text === text);
-const twinOf = async tab => new Guest(far, { cookie:
-  (await tab.context.cookies(home.link.url)).map(one => `${one.name}=${one.value}`).join('; ') });
+const me = () =>
+  cluster
+    .level()
+    .then(() => must(far, 'GET /api/me', kari))
+    .then(JSON.stringify);
+const hasDraft = (tab, text) => until('the draft is there', async () => (await tab.text) === text);
+const twinOf = async tab =>
+  new Guest(far, {
+    cookie: (await tab.context.cookies(home.link.url))
+      .map(one => `${one.name}=${one.value}`)
+      .join('; '),
+  });
 
 async function endSession(tab) {
   const twin = await twinOf(tab);
@@ -122,10 +136,11 @@ describe('a page that has moved', () => {
   });
 
   for (const host of ['the same', 'another']) {
-    const target = () => host === 'another' ? far : near;
+    const target = () => (host === 'another' ? far : near);
 
     test(`saves its settings at ${host} host, and signs out`, limit, async () => {
-      const tab = await move(await visit('/-/settings'), target()), twin = await twinOf(tab);
+      const tab = await move(await visit('/-/settings'), target()),
+        twin = await twinOf(tab);
       await tab.page.fill('#status-text', `at ${host}`);
       await press(tab, 'Set status');
       await isSaved(tab);
@@ -137,7 +152,8 @@ describe('a page that has moved', () => {
     });
 
     test(`saves a picture at ${host} host`, limit, async () => {
-      const tab = await move(await visit('/-/settings'), target()), old = await me();
+      const tab = await move(await visit('/-/settings'), target()),
+        old = await me();
       const buffer = await tab.page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 40 } });
       await tab.page.setInputFiles('#picture-file', { name: 'a', mimeType: 'image/png', buffer });
       await isSaved(tab);
@@ -154,7 +170,8 @@ describe('a page that has moved', () => {
   });
 
   test('turns pushes on, tests them and turns them off at another host', limit, async () => {
-    const tab = await move(await visit('/-/settings'), far), { page } = tab;
+    const tab = await move(await visit('/-/settings'), far),
+      { page } = tab;
     let device;
     await page.exposeFunction('subscribe', key => (device = service.subscribe(key)).subscription);
     await page.evaluate(allowPushes);
@@ -172,7 +189,8 @@ describe('a page that has moved', () => {
 
   test('forgets a quoted message that was removed on its way', limit, async () => {
     const { number } = await must(home, 'POST /api/rooms/lobby/messages', kari, { text: 'oolong' });
-    const tab = await visit('/lobby'), { page } = tab;
+    const tab = await visit('/lobby'),
+      { page } = tab;
     await page.locator(`#m-${number}`).hover();
     await page.locator('.actions').getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('menuitem', { name: 'Quote' }).click();
@@ -216,8 +234,14 @@ describe('a page that has moved', () => {
     await move(tab, far);
     await tab.say('still here');
     await tab.assertSamePage();
-    const kept = await tab.page.evaluate(() => JSON.stringify(
-      [document.documentElement.outerHTML, localStorage, sessionStorage, window.seen.sockets]));
+    const kept = await tab.page.evaluate(() =>
+      JSON.stringify([
+        document.documentElement.outerHTML,
+        localStorage,
+        sessionStorage,
+        window.seen.sockets,
+      ]),
+    );
     assert.ok(!kept.includes(reply[4].response.token.slice(12, 50)));
     reach(home, far);
     await tab.page.locator('.foot .me').click();
@@ -250,7 +274,8 @@ describe('a page that has moved', () => {
   }
 
   test('does not send what was written offline after its session ended', limit, async () => {
-    const tab = await visit('/lobby'), { page } = tab;
+    const tab = await visit('/lobby'),
+      { page } = tab;
     await openOffline(tab);
     await endSession(tab);
     await page.locator('textarea').fill('from a stranger');

@@ -8,13 +8,25 @@ import { Guest, addPerson, ask, askOnce, enable, must, operate } from '../lib/te
 import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
-const small = { channel: 'lobby', text: 'alert' }, large = { ...small, more: 'x'.repeat(70_000) };
+const small = { channel: 'lobby', text: 'alert' },
+  large = { ...small, more: 'x'.repeat(70_000) };
 let cluster, relays;
 
 before(async () => {
-  cluster = await Cluster.prepare({ options: ['--chat-rate', '0', '--http-behind-proxy', 'true',
-    '--http-public-url', 'http://127.0.0.1', '--http-user-header', 'X-Remote-User'] });
-  const ports = await freePorts(3), { nodes } = cluster;
+  cluster = await Cluster.prepare({
+    options: [
+      '--chat-rate',
+      '0',
+      '--http-behind-proxy',
+      'true',
+      '--http-public-url',
+      'http://127.0.0.1',
+      '--http-user-header',
+      'X-Remote-User',
+    ],
+  });
+  const ports = await freePorts(3),
+    { nodes } = cluster;
   relays = await Promise.all(nodes.map((node, i) => Relay.open(ports[i], node.clusterPort)));
   for (const [i, node] of nodes.entries())
     Object.defineProperty(node, 'address', { value: `127.0.0.1:${ports[i]}` });
@@ -33,15 +45,21 @@ const requestsOf = token => [
   ['POST /api/rooms/lobby/messages', token, { text: 'alert' }],
   ['GET /api/by-token/api/rooms', token],
   ['POST /api/uploads?name=a.json', token, small],
-  ...[small, large].flatMap(body => [[`POST /api/hooks/lobby/${token}`, null, body],
-    [`POST /hooks/${token}`, null, body], ['POST /api/chat.postMessage', token, body]]),
+  ...[small, large].flatMap(body => [
+    [`POST /api/hooks/lobby/${token}`, null, body],
+    [`POST /hooks/${token}`, null, body],
+    ['POST /api/chat.postMessage', token, body],
+  ]),
 ];
 
 test('a node that lags takes the first requests of a new bot', limit, async () => {
-  const leader = await cluster.leader(), [node] = await cluster.followers();
+  const leader = await cluster.leader(),
+    [node] = await cluster.followers();
   const release = relays[cluster.nodes.indexOf(node)].hold();
-  const { token } = await must(leader, 'POST /api/bots', cluster.token(),
-    { name: 'a', read: true });
+  const { token } = await must(leader, 'POST /api/bots', cluster.token(), {
+    name: 'a',
+    read: true,
+  });
   const answers = Promise.all(requestsOf(token).map(question => ask(node, ...question)));
   await pause(100); // a chance to refuse them
   release();
@@ -61,7 +79,8 @@ test('a revoked token is still refused for good', limit, async () => {
 });
 
 test('a cut-off node answers 503 to each token and link that it may lack', limit, async () => {
-  const node = cluster.nodes[2], headers = { 'x-remote-user': 'proxied' };
+  const node = cluster.nodes[2],
+    headers = { 'x-remote-user': 'proxied' };
   await node.stop();
   await cluster.leader();
   const { token } = await operate(cluster, 'POST /api/bots', { name: 'c', read: true });
@@ -72,15 +91,26 @@ test('a cut-off node answers 503 to each token and link that it may lack', limit
     links.push(new URL((await operate(cluster, what)).url).pathname);
   await Promise.all(cluster.up.map(other => other.kill()));
   node.start(['--cluster-advertise', node.address]);
-  await until('it serves pages', async () =>
-    (await askOnce(node, 'GET /-/sign-in').catch(() => null))?.status === 200);
+  await until(
+    'it serves pages',
+    async () => (await askOnce(node, 'GET /-/sign-in').catch(() => null))?.status === 200,
+  );
 
-  const questions = [...requestsOf(token), ['GET /api/me', kari],
-    ['GET /api/rooms', null, undefined, { headers }], ...links.map(link => [`GET ${link}`])];
-  const answers = await Promise.all([...questions.map(question => askOnce(node, ...question)),
+  const questions = [
+    ...requestsOf(token),
+    ['GET /api/me', kari],
+    ['GET /api/rooms', null, undefined, { headers }],
+    ...links.map(link => [`GET ${link}`]),
+  ];
+  const answers = await Promise.all([
+    ...questions.map(question => askOnce(node, ...question)),
     ...links.map(link => postForm(node.url + link, { do: 'let-in' })),
-    postForm(`${node.url}/api/chat.postMessage`, { token, ...small })]);
-  assert.deepEqual(answers.map(({ status }) => status), answers.map(() => 503));
+    postForm(`${node.url}/api/chat.postMessage`, { token, ...small }),
+  ]);
+  assert.deepEqual(
+    answers.map(({ status }) => status),
+    answers.map(() => 503),
+  );
   for (const answer of answers) assert.ok(answer.headers['retry-after'], answer.text);
   assert.equal((await askOnce(node, 'GET /api/rooms', 'lvt_no_token')).status, 401);
 });

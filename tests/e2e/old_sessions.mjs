@@ -9,7 +9,8 @@ import { enable, password } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
-const program = programOf('0.4.0'), clock = new NodeClock();
+const program = programOf('0.4.0'),
+  clock = new NodeClock();
 let cluster, browser, old, near, far, deadPort;
 
 /* Browsers reach only this node from now on. Returns the time. */
@@ -58,14 +59,16 @@ describe('beside release 0.4.0', { skip: NodeClock.skip || (!program && noOldRel
     await tab.page.fill('#login', 'kari');
     await tab.page.fill('#password', password);
     await tab.page.press('#password', 'Enter');
-    await until('the draft is there', async () => await tab.text === 'half');
+    await until('the draft is there', async () => (await tab.text) === 'half');
   });
 
   test('a new page saves its settings at the old node', limit, async () => {
-    const tab = await visit(near, '/-/settings'), since = reach(old);
+    const tab = await visit(near, '/-/settings'),
+      since = reach(old);
     await tab.backSince(since);
     await until('the page knows the node', () =>
-      tab.named('resume_token').some(frame => frame.at > since && tab.reply(frame)));
+      tab.named('resume_token').some(frame => frame.at > since && tab.reply(frame)),
+    );
     await tab.page.fill('#status-text', 'moved');
     await tab.page.press('#status-text', 'Enter');
     await tab.page.getByText('Your status is saved').waitFor();

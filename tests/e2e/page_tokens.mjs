@@ -9,7 +9,8 @@ import { addPerson, ask, enable, Guest, must } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000), skip: NodeClock.skip };
-const clock = new NodeClock(), sockets = [];
+const clock = new NodeClock(),
+  sockets = [];
 let cluster, node, kari;
 
 async function joinOnce(page, { cookie = '', resume, session = page.session } = {}) {
@@ -18,7 +19,7 @@ async function joinOnce(page, { cookie = '', resume, session = page.session } = 
   const send = async (event, payload = {}) =>
     (await socket.ask('1', socket.nextRef(), 'say', event, payload))[4];
   socket.say = async (...event) => (await send(...event)).response;
-  return { socket, ...await send('phx_join', { session, resume }) };
+  return { socket, ...(await send('phx_join', { session, resume })) };
 }
 
 /* Joins the topic "say". Resolves to the socket, or to null if the join is refused. Like a page,
@@ -30,8 +31,12 @@ async function join(page, more) {
 
 const resumeToken = async socket => (await socket.say('resume_token')).token;
 const pageOf = async (login, path = '/lobby') => (await new Guest(node).signIn(login)).open(path);
-const handOver = (page, more) => postForm(`${node.url}/session`,
-  { _csrf_token: page.csrf, session: page.session, ...more }, { origin: node.url });
+const handOver = (page, more) =>
+  postForm(
+    `${node.url}/session`,
+    { _csrf_token: page.csrf, session: page.session, ...more },
+    { origin: node.url },
+  );
 
 describe('the tokens of a page', () => {
   before(async () => {
@@ -42,9 +47,10 @@ describe('the tokens of a page', () => {
   after(() => cluster?.down());
 
   test("a visitor's saved page is worthless after 15 minutes", limit, async () => {
-    const page = await Page.open(node.url, '/lobby', { name: 'Maja' }), socket = await join(page);
+    const page = await Page.open(node.url, '/lobby', { name: 'Maja' }),
+      socket = await join(page);
     clock.pass(16);
-    assert.ok(!await join(page));
+    assert.ok(!(await join(page)));
     assert.ok(await join(page, { cookie: page.cookie }));
     const { headers, text } = await handOver(page, { name: 'Mia', drafts: '{}' });
     assert.equal(headers['set-cookie'], undefined);
@@ -70,20 +76,22 @@ describe('the tokens of a page', () => {
     });
 
     test('a saved page joins for 15 minutes, and then needs its cookie (S-4)', limit, async () => {
-      const page = await pageOf('kari'), other = await pageOf('kari');
+      const page = await pageOf('kari'),
+        other = await pageOf('kari');
       clock.pass(13);
       assert.ok(await join(page));
       clock.pass(3);
       for (const more of [{}, { cookie: other.cookie }, { resume: page.session }])
-        assert.ok(!await join(page, more));
+        assert.ok(!(await join(page, more)));
       assert.ok(await join(page, { cookie: page.cookie }));
     });
 
     test('its socket and its token for files end with it (S-4)', limit, async () => {
       const page = await pageOf('kari');
       clock.pass(13);
-      const saved = await join(page), own = await join(page, { cookie: page.cookie });
-      assert.ok(!await resumeToken(saved));
+      const saved = await join(page),
+        own = await join(page, { cookie: page.cookie });
+      assert.ok(!(await resumeToken(saved)));
       assert.deepEqual(await saved.say('form', { fields: { do: 'rename', name: 'X' } }), {});
       assert.deepEqual(await saved.say('push', { request: 'PUT' }), {});
       assert.equal((await own.say('push', { request: 'PUT' })).status, 409); // pushes are off
@@ -99,7 +107,10 @@ describe('the tokens of a page', () => {
     test('it lets nobody into a private room (S-4)', limit, async () => {
       const { room } = await must(node, 'POST /api/rooms', kari, { name: 'plans', private: true });
       const page = await pageOf('kari', `/${room}/members`);
-      for (const [cookie, count] of [['', 1], [page.cookie, 2]]) {
+      for (const [cookie, count] of [
+        ['', 1],
+        [page.cookie, 2],
+      ]) {
         const view = await View.join(page, { socket: await join(page, { cookie }) });
         await view.submit('add_members', { people: '@ola' });
         const { members } = await must(node, `GET /api/rooms/${room}/members`, kari);
@@ -109,28 +120,31 @@ describe('the tokens of a page', () => {
 
     test('a page of any age resumes within 15 minutes of its connection', limit, async () => {
       const page = await pageOf('kari');
-      let socket = await join(page, { cookie: page.cookie }), resume;
+      let socket = await join(page, { cookie: page.cookie }),
+        resume;
       clock.pass(15 * 24 * 60);
       for (let moves = 0; moves < 2; moves++) {
         resume = await resumeToken(socket);
         clock.pass(15);
-        assert.ok(socket = await join(page, { resume }));
+        assert.ok((socket = await join(page, { resume })));
       }
       assert.deepEqual(await socket.say('form', { fields: { do: 'token' } }), {});
       const fields = { do: 'change', name: 'x' };
       for (const room of [undefined, '/nowhere'])
         assert.ok((await socket.say('form', { fields, room })).refused);
       clock.pass(3);
-      assert.ok(!await join(page, { resume }));
+      assert.ok(!(await join(page, { resume })));
     });
 
     for (const next of ['kari', 'ola']) {
       test(`signing in as ${next} ends the session that it replaces`, limit, async () => {
-        const page = await pageOf('kari'), other = await pageOf('kari'), { cookie } = page;
+        const page = await pageOf('kari'),
+          other = await pageOf('kari'),
+          { cookie } = page;
         const resume = await resumeToken(await join(page, { cookie }));
         await new Guest(node, { cookie }).signIn(next);
         assert.equal((await new Guest(node, { cookie }).open('/')).path, '/-/sign-in');
-        assert.ok(!await join(page, { resume }));
+        assert.ok(!(await join(page, { resume })));
         assert.ok(await join(other));
       });
     }

@@ -17,8 +17,10 @@ after(() => cluster?.down());
 
 async function refuses(path, body, status, code, why = /name is reserved/) {
   const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
-  const response = await request(url + path,
-    body ? { method: 'POST', headers, body: JSON.stringify({ text: 'down', ...body }) } : {});
+  const response = await request(
+    url + path,
+    body ? { method: 'POST', headers, body: JSON.stringify({ text: 'down', ...body }) } : {},
+  );
   assert.equal(response.status, status, `${path}: ${response.text}`);
   assert.ok(response.text.includes(`"${code}"`), response.text);
   assert.match(response.text, why);
@@ -36,8 +38,10 @@ test("webhooks, and Slack's Web API", limit, async () => {
   await refuses(`/api/hooks/status/${token}`, {}, 422, 'invalid_room');
   await refuses(`/hooks/${token}`, { channel: '#status' }, 404, 'channel_not_found');
   await refuses('/api/chat.postMessage', { channel: '#status' }, 200, 'channel_not_found');
-  await request(`${url}/api/hooks/lobby/${token}?follow_channel=true`,
-    { method: 'POST', body: JSON.stringify({ channel: '#status', text: 'down' }) });
+  await request(`${url}/api/hooks/lobby/${token}?follow_channel=true`, {
+    method: 'POST',
+    body: JSON.stringify({ channel: '#status', text: 'down' }),
+  });
   const { text } = await request(`${url}/api/rooms/lobby/messages`);
   assert.match(text, /For `#status`, whose name is reserved/);
 });
@@ -45,8 +49,11 @@ test("webhooks, and Slack's Web API", limit, async () => {
 test("the home page's form, without scripts", limit, async () => {
   const home = await request(url);
   const [, name, csrf] = /name="(\w*csrf\w*)" value="(.*?)"/.exec(home.text);
-  const headers = { cookie: home.headers['set-cookie'][0].split(';')[0], origin: url,
-    'content-type': 'application/x-www-form-urlencoded' };
+  const headers = {
+    cookie: home.headers['set-cookie'][0].split(';')[0],
+    origin: url,
+    'content-type': 'application/x-www-form-urlencoded',
+  };
   const body = `room=Status&${name}=${csrf}`;
   const { location } = (await request(`${url}/rooms`, { method: 'POST', headers, body })).headers;
   assert.match((await request(url + location)).text, /name is reserved/);

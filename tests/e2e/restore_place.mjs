@@ -22,8 +22,12 @@ after(() => site?.cluster.down());
 
 function run(status, args, dir, more = {}) {
   const env = { LIVETEA_NODE_NAME: site.node.name, LIVETEA_NODE_DATA_DIR: dir, ...more };
-  const ran = spawnSync(program, args,
-    { cwd: site.cluster.dir, env, encoding: 'utf8', timeout: deadline(10_000) });
+  const ran = spawnSync(program, args, {
+    cwd: site.cluster.dir,
+    env,
+    encoding: 'utf8',
+    timeout: deadline(10_000),
+  });
   assert.equal(ran.status, status, ran.stderr);
   return ran.stdout + ran.stderr;
 }
@@ -51,8 +55,10 @@ test('a node begins no new chat inside a data directory', limit, async () => {
   fs.mkdirSync(site.at('volume/a/b'), { recursive: true, mode: 0o700 });
   fs.symlinkSync('volume/a/b', site.at('link'));
   for (const dir of ['volume/data', site.at('volume/data/'), 'link']) {
-    assert.match(run(3, ['serve', '--http-listen', new URL(site.node.url).host], dir),
-      /inside the data directory \S+volume\. .* set node\.data_dir/);
+    assert.match(
+      run(3, ['serve', '--http-listen', new URL(site.node.url).host], dir),
+      /inside the data directory \S+volume\. .* set node\.data_dir/,
+    );
   }
   assert.equal(fs.existsSync(site.at('volume/data')), false);
   assert.deepEqual(await textsIn('volume'), ['kept']);

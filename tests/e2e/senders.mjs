@@ -17,7 +17,8 @@ before(async () => {
   cluster = await Cluster.start({ options: ['--chat-rate', '0'] });
   [node] = cluster.nodes;
   await until('the node knows all addresses', async () =>
-    (await node.status()).members.every(({ http }) => http));
+    (await node.status()).members.every(({ http }) => http),
+  );
 }, limit);
 
 after(async () => {
@@ -28,10 +29,11 @@ after(async () => {
   }
 }, limit);
 
-const equals = (what, read, wanted) => until(what, async () => {
-  assert.deepEqual(await read(), wanted);
-  return true;
-});
+const equals = (what, read, wanted) =>
+  until(what, async () => {
+    assert.deepEqual(await read(), wanted);
+    return true;
+  });
 const heads = tab => tab.page.locator('#messages .who').allInnerTexts();
 
 test('a new name begins a new heading: unsent, in the room and in a thread', limit, async () => {
@@ -43,16 +45,22 @@ test('a new name begins a new heading: unsent, in the room and in a thread', lim
   await bob.sees('one');
   await bob.page.evaluate('liveSocket.disconnect()');
   await bob.type('two\n');
-  await equals('the unsent line has its name', () => linesOf(bob, '#messages, #outgoing'),
-    ['Alice: one', 'Bob: two']);
+  await equals('the unsent line has its name', () => linesOf(bob, '#messages, #outgoing'), [
+    'Alice: one',
+    'Bob: two',
+  ]);
   await bob.open(bob.page.url());
   await bob.say('three');
   await alice.say('four');
   assert.deepEqual(await linesOf(alice), ['Alice: one', 'Bob: two', 'Bob: three', 'Alice: four']);
   assert.deepEqual(await heads(alice), ['Alice', 'Bob', 'Alice']);
 
-  const thread = `/names/thread/${(await alice.messages())[0].id.slice(2)}`, said = ['Alice: one'];
-  for (const [tab, name] of [[alice, 'Alice'], [bob, 'Bob']]) {
+  const thread = `/names/thread/${(await alice.messages())[0].id.slice(2)}`,
+    said = ['Alice: one'];
+  for (const [tab, name] of [
+    [alice, 'Alice'],
+    [bob, 'Bob'],
+  ]) {
     await tab.page.evaluate(to => window.liveSocket.js().patch(to), thread);
     await tab.page.locator('#reply').fill('yes');
     await tab.page.locator('#reply').press('Enter');
@@ -77,9 +85,15 @@ test('a new name reaches the other tabs, which keep their drafts', limit, async 
 
 test('stored history has the right names, also beyond the cache', limit, async () => {
   const page = await Page.open(node.url, '/stored', { name: 'Alice' });
-  const alice = await View.join(page), cookie = await page.takeName('Bob');
+  const alice = await View.join(page),
+    cookie = await page.takeName('Bob');
   const bob = await View.join(await Page.open(node.url, '/stored', { cookie }));
-  for (const [view, text] of [[alice, 'one'], [bob, 'two'], [bob, 'three']]) await view.say(text);
+  for (const [view, text] of [
+    [alice, 'one'],
+    [bob, 'two'],
+    [bob, 'three'],
+  ])
+    await view.say(text);
   const { number } = await node.post('stored', 'more');
   for (let round = 0; round < 11; round++)
     await Promise.all(Array.from({ length: 19 }, () => node.post('stored', 'more')));
@@ -98,13 +112,16 @@ test('the first line after a gap names its sender', limit, async () => {
   await tab.page.evaluate('liveSocket.disconnect()');
   for (let i = 0; i < 51; i++) await node.post('gap', 'missed', { sender: 'Bob' });
   // The page may fill the gap soon, so look at once.
-  const shown = await tab.page.evaluate(() => new Promise(resolve => {
-    new MutationObserver(() => {
-      const name = document.querySelector('.edge ~ .body > .sr');
-      if (name) resolve(name.offsetWidth > 1 && name.textContent);
-    }).observe(document.body, { childList: true, subtree: true });
-    window.liveSocket.connect();
-  }));
+  const shown = await tab.page.evaluate(
+    () =>
+      new Promise(resolve => {
+        new MutationObserver(() => {
+          const name = document.querySelector('.edge ~ .body > .sr');
+          if (name) resolve(name.offsetWidth > 1 && name.textContent);
+        }).observe(document.body, { childList: true, subtree: true });
+        window.liveSocket.connect();
+      }),
+  );
   assert.equal(shown, 'Bob: ');
   await tab.context.close();
 });
@@ -131,7 +148,8 @@ test('each page names its node once, also on a phone', limit, async () => {
 });
 
 test('"Or go on at" keeps the host name, and with it the person', limit, async () => {
-  const local = ({ url }) => url.replace('127.0.0.1', 'localhost'), other = cluster.nodes[1];
+  const local = ({ url }) => url.replace('127.0.0.1', 'localhost'),
+    other = cluster.nodes[1];
   const alice = await browser.visit(node.url, '/lobby', { name: 'Alice' });
   const bob = await browser.visit(local(node), '/lobby', { name: 'Bob', like: alice });
   await bob.page.locator('.lost a', { hasText: other.name }).dispatchEvent('click');
@@ -143,10 +161,14 @@ test('"Or go on at" keeps the host name, and with it the person', limit, async (
 test('while the nodes die in turn, the page shows only the strip that is true', limit, async () => {
   const tab = (await browser.visit(node.url, '/lobby', { name: 'Kari' })).expectsLoss();
   async function showsOnly(pattern) {
-    const strips = await until(`a strip says ${pattern}`, async () => {
-      const texts = await tab.page.locator('.strip:visible').allInnerTexts();
-      return texts.some(text => pattern.test(text)) && texts;
-    }, 30_000);
+    const strips = await until(
+      `a strip says ${pattern}`,
+      async () => {
+        const texts = await tab.page.locator('.strip:visible').allInnerTexts();
+        return texts.some(text => pattern.test(text)) && texts;
+      },
+      30_000,
+    );
     assert.equal(strips.length, 1, strips.join('\n'));
   }
   const at = Date.now();

@@ -8,10 +8,13 @@ import { room, user } from '../lib/slack_export.mjs';
 const files = { 'users.json': [user('U1', 'kari')], 'channels.json': [room('C1', 'status', [])] };
 
 test('no column of people.tsv is ignored silently', async t => {
-  const site = await Site.open(t), zip = site.zip(files);
+  const site = await Site.open(t),
+    zip = site.zip(files);
   const table = (headings, cell = 'k') => {
-    fs.writeFileSync(site.at('people.tsv'),
-      `slack_id\tlogin\trole\tactive\t${headings}\nU1\tkari\tmember\tyes\t${cell}\n`);
+    fs.writeFileSync(
+      site.at('people.tsv'),
+      `slack_id\tlogin\trole\tactive\t${headings}\nU1\tkari\tmember\tyes\t${cell}\n`,
+    );
     return [zip, '--people', 'people.tsv'];
   };
   for (const typed of ['same as', 'SameAs']) site.refuses(table(typed), /same_as is misspelt/);

@@ -9,11 +9,15 @@ import { message, room, ts, user } from '../lib/slack_export.mjs';
 import { enable, must, operate } from '../lib/team.mjs';
 import { deadline } from '../lib/wait.mjs';
 
-const limit = { timeout: deadline(120_000) }, channel = 'alerts';
+const limit = { timeout: deadline(120_000) },
+  channel = 'alerts';
 const plus = (stamp, us) => String(Number(stamp.replace('.', '')) + us).replace(/\d{6}$/, '.$&');
 const at = (stamp, text) => message(0, 'U1', text, { ts: stamp });
-const exportOf = messages => ({ 'users.json': [user('U1', 'zora')],
-  'channels.json': [room('C1', channel, ['U1'])], [`${channel}/2024-03-04.json`]: messages });
+const exportOf = messages => ({
+  'users.json': [user('U1', 'zora')],
+  'channels.json': [room('C1', channel, ['U1'])],
+  [`${channel}/2024-03-04.json`]: messages,
+});
 const oldForm = sent => plus(`${Math.floor(Date.parse(sent.at) / 1000)}.000000`, sent.number);
 const addBot = async (site, name) =>
   (await operate(site.cluster, 'POST /api/bots', { name, read: true })).token;
@@ -58,7 +62,7 @@ class Tool {
   /* Pages by ts in one direction. Resolves to [ts, text] of all messages, oldest first. */
   async pages(bound, size) {
     for (const all = [], isForward = bound === 'oldest'; ;) {
-      const from = isForward ? all.at(-1)?.[0] ?? '1' : all[0]?.[0];
+      const from = isForward ? (all.at(-1)?.[0] ?? '1') : all[0]?.[0];
       const page = await this.call('conversations.history', { [bound]: from, limit: size });
       const pairs = page.messages.map(one => [one.ts, one.text]).reverse();
       all.splice(isForward ? all.length : 0, 0, ...pairs);
@@ -69,7 +73,8 @@ class Tool {
 
   /* Checks that no ts has changed, and looks up one in `step`. Resolves to all, oldest first. */
   async check(step = 1) {
-    const all = await this.pages('oldest', step), now = new Map(all);
+    const all = await this.pages('oldest', step),
+      now = new Map(all);
     for (const [stamp, text] of this.seen) assert.equal(now.get(stamp), text, stamp);
     assert.deepEqual(await this.pages('latest', step), all);
     for (let i = 0; i < all.length; i += step)
@@ -79,7 +84,7 @@ class Tool {
   }
 
   async merge(...messages) {
-    this.site.import([this.site.zip(exportOf(messages)), ...await this.site.backUp()]);
+    this.site.import([this.site.zip(exportOf(messages)), ...(await this.site.backUp())]);
     await this.site.start();
   }
 }
@@ -93,8 +98,13 @@ async function mergeTwice(tool, [a, b, c]) {
   const time = Date.parse(site.sent('A').at) / 1000;
   await tool.merge(at(ts(5), 'older'));
   await tool.check();
-  await tool.merge(at(ts(5, 50), 'oldest'), at(a, 'as A'), at(plus(b, -1), 'before B'),
-    at(c, 'as C'), at(plus(time.toFixed(6), 999), 'long '.repeat(2000)));
+  await tool.merge(
+    at(ts(5, 50), 'oldest'),
+    at(a, 'as A'),
+    at(plus(b, -1), 'before B'),
+    at(c, 'as C'),
+    at(plus(time.toFixed(6), 999), 'long '.repeat(2000)),
+  );
   await tool.check();
 
   await site.cli('export', site.at('all'));
@@ -108,11 +118,15 @@ async function mergeTwice(tool, [a, b, c]) {
 }
 
 test('chat.delete after a merge deletes the right message', limit, async t => {
-  const tool = await Tool.start(await Site.open(t)), [, , c] = await tool.post('A', 'B', 'C');
+  const tool = await Tool.start(await Site.open(t)),
+    [, , c] = await tool.post('A', 'B', 'C');
   await tool.merge(at(ts(1), 'older'));
   await tool.call('chat.delete', { ts: c });
   const left = await tool.pages('oldest', 10);
-  assert.deepEqual(left.map(([, text]) => text), ['older', 'first', 'A', 'B']);
+  assert.deepEqual(
+    left.map(([, text]) => text),
+    ['older', 'first', 'A', 'B'],
+  );
   const refused = await tool.ask('chat.delete', { ts: oldForm(tool.site.sent('B')) });
   assert.equal(refused.error, 'message_not_found');
 });
@@ -124,7 +138,8 @@ test('a ts survives merges, and an export', limit, async t => {
 
 test('so does a ts of format 4, and those of format 5 come after it', limit, async t => {
   const site = await Site.open(t, (await fromRelease('format-4', 'alone')).cluster);
-  const tool = await Tool.start(site), stamps = await tool.post('A', 'B', 'C');
+  const tool = await Tool.start(site),
+    stamps = await tool.post('A', 'B', 'C');
   await site.read();
   assert.equal(stamps[2], oldForm(site.sent('C')));
   await site.cli('finish-upgrade');
@@ -144,18 +159,23 @@ test('the parts of a long imported text take no ts that Slack has used', limit, 
 });
 
 test('each ts rises while the time stands still', { ...limit, skip: NodeClock.skip }, async t => {
-  const clock = new NodeClock(), options = ['--chat-rate', '0'];
+  const clock = new NodeClock(),
+    options = ['--chat-rate', '0'];
   const cluster = await Cluster.prepare({ nodes: 1, options, env: clock.env });
   const site = await Site.open(t, cluster);
   clock.pass(4); // the operator's signed requests are still accepted
-  const tool = await Tool.start(site), restart = async () => {
-    await site.node.stop();
-    await site.start();
-  };
+  const tool = await Tool.start(site),
+    restart = async () => {
+      await site.node.stop();
+      await site.start();
+    };
   clock.pass(-4);
   await restart();
-  await Promise.all(Array.from({ length: 50 }, (_, i) =>
-    tool.post(...Array.from({ length: 21 }, (__, k) => `${i} ${k}`))));
+  await Promise.all(
+    Array.from({ length: 50 }, (_, i) =>
+      tool.post(...Array.from({ length: 21 }, (__, k) => `${i} ${k}`)),
+    ),
+  );
   await restart();
   const [last] = await tool.post('restarted');
   await tool.merge(at(ts(1), 'older'), at(plus(last, -500), 'among them'));

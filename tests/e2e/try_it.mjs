@@ -23,17 +23,22 @@ const peopleIn = text =>
   [...text.matchAll(/(http:[^\s>]+)>?\sas\s(\w+)/g)].map(([, url, name]) => ({ url, name }));
 
 function readSteps() {
-  const text = /^## Try it\n(.*?)^## /ms.exec(fs.readFileSync(path.join(top, 'README.md')))[1]
+  const text = /^## Try it\n(.*?)^## /ms
+    .exec(fs.readFileSync(path.join(top, 'README.md')))[1]
     .replace(/:400(\d)/g, (_, node) => `:${env.DEMO_HTTP_BASE + Number(node)}`);
-  return { commands: [...text.matchAll(/^ {4}(\S+(?: \S+)*)/gm)].map(match => match[1]),
-    people: peopleIn(text), clusterPage: /<(\S+\/cluster)>/.exec(text)[1] };
+  return {
+    commands: [...text.matchAll(/^ {4}(\S+(?: \S+)*)/gm)].map(match => match[1]),
+    people: peopleIn(text),
+    clusterPage: /<(\S+\/cluster)>/.exec(text)[1],
+  };
 }
 
-const namesItsNode = (tab, count) => until(`the page names its node, and ${count}`, async () => {
-  const node = `tea-${(await tab.server())?.split(':')[1] - env.DEMO_HTTP_BASE}`;
-  const label = tab.page.locator('.health', { hasText: count }).locator('.serving:visible');
-  return (await label.allInnerTexts()).includes(node);
-});
+const namesItsNode = (tab, count) =>
+  until(`the page names its node, and ${count}`, async () => {
+    const node = `tea-${(await tab.server())?.split(':')[1] - env.DEMO_HTTP_BASE}`;
+    const label = tab.page.locator('.health', { hasText: count }).locator('.serving:visible');
+    return (await label.allInnerTexts()).includes(node);
+  });
 
 before(async () => {
   env = await demoEnv();
@@ -49,11 +54,16 @@ after(async () => {
 }, limit);
 
 test('two people in one browser stay themselves across failovers and reloads', limit, async () => {
-  const { commands: [up, kill, heal, down, ...more], people, clusterPage } = readSteps();
+  const {
+    commands: [up, kill, heal, down, ...more],
+    people,
+    clusterPage,
+  } = readSteps();
   assert.deepEqual([people.length, more], [2, []]);
   assert.deepEqual(peopleIn(await type(up)), people);
 
-  const tabs = [], said = [];
+  const tabs = [],
+    said = [];
   for (const { url } of people) {
     const tab = await browser.tab({ like: tabs[0], isPatient: true });
     tabs.push(await tab.expectsLoss().open(url));
@@ -79,13 +89,25 @@ test('two people in one browser stay themselves across failovers and reloads', l
   // Any node may lead. The hard case is that of a tab's own address, so each tab gets it once.
   for (const { page } of [...tabs].reverse()) {
     // People need longer to get here than the worker needs to install itself.
-    for (const tab of tabs) await until('the worker runs', () =>
-      tab.page.evaluate(() => navigator.serviceWorker.controller !== null));
+    for (const tab of tabs)
+      await until('the worker runs', () =>
+        tab.page.evaluate(() => navigator.serviceWorker.controller !== null),
+      );
     const { port } = new URL(page.url());
-    await until('the tab\'s node leads', () => run(program, 'transfer',
-      `tea-${port - env.DEMO_HTTP_BASE}`, '-n', `http://127.0.0.1:${port}`,
-      '--secret-file', path.join(env.DEMO_RUN, 'secret'))
-      .then(() => true, ({ stderr }) => stderr.includes('leads already')));
+    await until("the tab's node leads", () =>
+      run(
+        program,
+        'transfer',
+        `tea-${port - env.DEMO_HTTP_BASE}`,
+        '-n',
+        `http://127.0.0.1:${port}`,
+        '--secret-file',
+        path.join(env.DEMO_RUN, 'secret'),
+      ).then(
+        () => true,
+        ({ stderr }) => stderr.includes('leads already'),
+      ),
+    );
     await type(kill);
     await bothWrite('Still here', '2 of 3');
     for (const tab of tabs) {
@@ -102,7 +124,8 @@ test('two people in one browser stay themselves across failovers and reloads', l
 
 test('a node that starts while another is dead accepts the pages of that one', limit, async () => {
   for (const step of ['up', 'kill 1', 'kill 2', 'start 2']) await type(`scripts/demo ${step}`);
-  const { headers } = await request(`http://127.0.0.1:${env.DEMO_HTTP_BASE + 2}/readyz`,
-    { headers: { origin: `http://localhost:${env.DEMO_HTTP_BASE + 1}` } });
+  const { headers } = await request(`http://127.0.0.1:${env.DEMO_HTTP_BASE + 2}/readyz`, {
+    headers: { origin: `http://localhost:${env.DEMO_HTTP_BASE + 1}` },
+  });
   assert.equal(headers['access-control-allow-origin'], '*');
 });

@@ -21,8 +21,11 @@ test('adding a bot ends a doubt only after the upgrade', limit, async t => {
   const { token } = await operate(cluster, 'POST /api/bots', { name: 'ci' });
   const post = async () =>
     (await ask(node, `POST /api/hooks/wages/${token}`, null, { text: 'alert' })).status;
-  const { room } = await must(node, 'POST /api/rooms', eve,
-    { name: 'wages', private: true, members: ['ci'] });
+  const { room } = await must(node, 'POST /api/rooms', eve, {
+    name: 'wages',
+    private: true,
+    members: ['ci'],
+  });
   assert.equal(await post(), 200);
   await must(node, `PATCH /api/rooms/${room}`, eve, { name: 'pay' });
   await must(node, 'POST /api/rooms', kari, { name: 'wages', members: ['ci'] });

@@ -10,11 +10,26 @@ import { deadline, until } from '../lib/wait.mjs';
 
 const old = programOf('0.4.0');
 const limit = { timeout: deadline(120_000), skip: !old && 'this clone lacks release 0.4.0' };
-const names = { mori: '森 健', ton: 'ต้น รักดี', abd: 'عبد الله حسن', dana: 'דנה לוי',
-  tanaka: '田中 太郎', maru: '田中丸花子', alyona: 'Алёна' };
+const names = {
+  mori: '森 健',
+  ton: 'ต้น รักดี',
+  abd: 'عبد الله حسن',
+  dana: 'דנה לוי',
+  tanaka: '田中 太郎',
+  maru: '田中丸花子',
+  alyona: 'Алёна',
+};
 // The typed text, and the shown one if it differs. Brackets stand for a mention.
-const examples = [['@森田さん'], ['会議@森ビル'], ['@ต้นข้าว'], ['@عبد الرحمن'], ['@田中丸さん'],
-  ['@森さん', '[@森 健]さん'], ['@田中部長', '[@田中 太郎]部長'], ['ל@dana', 'ל[@דנה לוי]']];
+const examples = [
+  ['@森田さん'],
+  ['会議@森ビル'],
+  ['@ต้นข้าว'],
+  ['@عبد الرحمن'],
+  ['@田中丸さん'],
+  ['@森さん', '[@森 健]さん'],
+  ['@田中部長', '[@田中 太郎]部長'],
+  ['ל@dana', 'ל[@דנה לוי]'],
+];
 
 test('stored and new messages show no wrong person after an upgrade', limit, async t => {
   const cluster = await Cluster.prepare({ nodes: 1, options: ['--chat-rate', '0'] });
@@ -26,8 +41,11 @@ test('stored and new messages show no wrong person after an upgrade', limit, asy
   const kari = await addPerson(cluster, 'kari');
   for (const [login, name] of Object.entries(names))
     await operate(cluster, 'POST /api/accounts', { login, name, password });
-  const { room } = await must(node, 'POST /api/rooms', kari,
-    { name: 'Tea', private: true, members: ['dana'] });
+  const { room } = await must(node, 'POST /api/rooms', kari, {
+    name: 'Tea',
+    private: true,
+    members: ['dana'],
+  });
   const say = text => must(node, `POST /api/rooms/${room}/messages`, kari, { text });
   const restart = async program => {
     await node.stop();
@@ -48,7 +66,10 @@ test('stored and new messages show no wrong person after an upgrade', limit, asy
   for (const [text] of fresh) await say(`Look: ${text}`);
   const page = await openPage(await new Guest(node).signIn('kari'), `/${room}`);
   await page.say('@森田さん');
-  assert.deepEqual(await shown('kari', `/${room}`), [...stored, ...fresh].map(one => one.at(-1)));
+  assert.deepEqual(
+    await shown('kari', `/${room}`),
+    [...stored, ...fresh].map(one => one.at(-1)),
+  );
   await until('the hint', () => page.html.includes('@森田さん reached nobody.'));
   await until('her mentions', async () => (await shown('dana', '/-/mentions')).length === 3);
 

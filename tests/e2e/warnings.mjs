@@ -24,10 +24,16 @@ function check(text) {
 }
 
 /* Resolves to the other node's status, once that exits with 0 and fits. */
-const statusWhen = fits => until('the status', async () => {
-  const { code, out } = await run(['status', '--node', other.url, '-o', 'table']);
-  return code === 0 && fits(out) && out;
-}, 20_000, 300);
+const statusWhen = fits =>
+  until(
+    'the status',
+    async () => {
+      const { code, out } = await run(['status', '--node', other.url, '-o', 'table']);
+      return code === 0 && fits(out) && out;
+    },
+    20_000,
+    300,
+  );
 
 const long = 'word '.repeat(50);
 for (const [text, warning, shown = /./] of [
@@ -56,13 +62,17 @@ for (const [text, warning, shown = /./] of [
 
 test('clear comments get no warning, and mistakes stay errors', limit, async () => {
   const { out, err } = await check(
-    '[backup] ; x\ncommand = a; b\ndir = /b ; x\n[ui]\ntitle = "c ; d" ; x');
+    '[backup] ; x\ncommand = a; b\ndir = /b ; x\n[ui]\ntitle = "c ; d" ; x',
+  );
   assert.doesNotMatch(err, /ignored/);
   assert.match(out, /a; b.*c ; d/s);
   assert.equal((await check('[http] the web server\nthreads = many')).code, 2);
   assert.equal((await check('[ui] title = Cake\ntimezone = local')).code, 2);
-  fs.writeFileSync(file, `[cluster] peers = a=127.0.0.1:7001\n[node]\nname = a
-data_dir = ${cluster.dir}/new\nsecret_file = ${cluster.dir}/missing\n`);
+  fs.writeFileSync(
+    file,
+    `[cluster] peers = a=127.0.0.1:7001\n[node]\nname = a
+data_dir = ${cluster.dir}/new\nsecret_file = ${cluster.dir}/missing\n`,
+  );
   assert.match((await run(['check-config', '-c', file])).err, /need the same secret/);
   const shared = await cluster.cli(['config', 'set', 'push.contact', 'mailto:a@corp.internal']);
   assert.match(shared.err, /public domain name/);
@@ -81,16 +91,20 @@ test('every node names a refused bot until an administrator ends the doubt', lim
   assert.equal(await post('outages'), 404);
   await statusWhen(out => /bot ci .*#outages.*an administrator adds the bot/.test(out));
   const guest = await new Guest(other).signIn('kari');
-  await until('the page',
-    async () => /bot ci .*#outages/.test((await guest.open('/-/admin')).html));
+  await until('the page', async () =>
+    /bot ci .*#outages/.test((await guest.open('/-/admin')).html),
+  );
   await must(other, 'PUT /api/rooms/outages/members/ci', kari);
   await statusWhen(out => !/refused/.test(out));
   assert.equal(await post('outages'), 200);
 });
 
-test('a node starts with doubtful lines, and another node\'s status has them', limit, async () => {
-  fs.writeFileSync(file, '[http] the web server\n[push]\ncontact = mailto:ops@corp.internal\n' +
-    '[backup]\ncommand = touch a ; touch b\n');
+test("a node starts with doubtful lines, and another node's status has them", limit, async () => {
+  fs.writeFileSync(
+    file,
+    '[http] the web server\n[push]\ncontact = mailto:ops@corp.internal\n' +
+      '[backup]\ncommand = touch a ; touch b\n',
+  );
   await first.stop();
   await first.start(['-c', file]).ready();
   await statusWhen(out => /from tea-1: .*the web server.*; touch b.*corp\.internal/s.test(out));

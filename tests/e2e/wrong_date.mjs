@@ -12,25 +12,34 @@ import { outputOf } from '../lib/requests.mjs';
 import { Guest, addPerson, ask, enable, must, operate, signIn, startTeam } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
-const fakeTime = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`)
+const fakeTime = fs
+  .readdirSync('/usr/lib')
+  .map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`)
   .find(file => fs.existsSync(file));
 const limit = { timeout: deadline(120_000), skip: !fakeTime && 'needs libfaketime' };
-const DAY = 24, SWEEP_MS = 2500;
+const DAY = 24,
+  SWEEP_MS = 2500;
 
 /* Restarts all nodes with clocks that are this many hours ahead. */
 async function restartAt(cluster, hours) {
   await Promise.all(cluster.up.map(node => node.stop()));
   for (const node of cluster.nodes) {
-    node.env = { LD_PRELOAD: fakeTime, FAKETIME: `+${hours}h`, DONT_FAKE_MONOTONIC: '1',
-      NO_FAKE_STAT: '1', FAKETIME_DISABLE_SHM: '1',
-      ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ''}:verify_asan_link_order=0` };
+    node.env = {
+      LD_PRELOAD: fakeTime,
+      FAKETIME: `+${hours}h`,
+      DONT_FAKE_MONOTONIC: '1',
+      NO_FAKE_STAT: '1',
+      FAKETIME_DISABLE_SHM: '1',
+      ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ''}:verify_asan_link_order=0`,
+    };
   }
   await Promise.all(cluster.nodes.map(node => node.start().ready()));
 }
 
 /* A chat that keeps messages for 90 days, with one message that has a file. */
 async function startChat(t, nodes) {
-  const cluster = await startTeam({ nodes, empty: true }), [node] = cluster.nodes;
+  const cluster = await startTeam({ nodes, empty: true }),
+    [node] = cluster.nodes;
   t.after(() => cluster.down());
   const session = await addPerson(cluster, 'kari');
   const { token } = await must(node, 'POST /api/me/token', session);
@@ -42,28 +51,32 @@ async function startChat(t, nodes) {
 }
 
 for (const nodes of [1, 3]) {
-  test(`${nodes} node(s) start 400 days ahead, and all works when the date returns`, limit, async t => {
-    const { cluster, node, session, token, message, count } = await startChat(t, nodes);
-    const browser = await new Guest(node).signIn('kari');
-    const unsent = await upload(node, 'later.txt', Buffer.from('later'), { token });
-    for (let start = 0; start < 2; start++) {
-      await restartAt(cluster, 400 * DAY);
-      await pause(SWEEP_MS);
-      assert.equal(await count(), 1);
-    }
-    assertError(await ask(node, 'GET /api/me', session), 401);
-    assert.match(await outputOf(cluster.cli(['status', '-o', 'table'])), /stopped for 400 ?d/);
-    await restartAt(cluster, 40 * DAY); // the session has expired, but its cookie has not
-    assert.equal((await browser.open('/')).path, '/-/sign-in');
+  test(
+    `${nodes} node(s) start 400 days ahead, and all works when the date returns`,
+    limit,
+    async t => {
+      const { cluster, node, session, token, message, count } = await startChat(t, nodes);
+      const browser = await new Guest(node).signIn('kari');
+      const unsent = await upload(node, 'later.txt', Buffer.from('later'), { token });
+      for (let start = 0; start < 2; start++) {
+        await restartAt(cluster, 400 * DAY);
+        await pause(SWEEP_MS);
+        assert.equal(await count(), 1);
+      }
+      assertError(await ask(node, 'GET /api/me', session), 401);
+      assert.match(await outputOf(cluster.cli(['status', '-o', 'table'])), /stopped for 400 ?d/);
+      await restartAt(cluster, 40 * DAY); // the session has expired, but its cookie has not
+      assert.equal((await browser.open('/')).path, '/-/sign-in');
 
-    await restartAt(cluster, 0);
-    await must(node, 'GET /api/me', session);
-    assert.equal((await browser.open('/lobby')).path, '/lobby');
-    const file = await download(node, `/api/rooms/lobby/files/${message.number}/0`, { token });
-    assert.equal(String(file.bytes), 'plan');
-    assert.equal((await send(node, 'lobby', [unsent.upload], { token })).status, 201);
-    assert.equal((await node.status()).date_jump, null);
-  });
+      await restartAt(cluster, 0);
+      await must(node, 'GET /api/me', session);
+      assert.equal((await browser.open('/lobby')).path, '/lobby');
+      const file = await download(node, `/api/rooms/lobby/files/${message.number}/0`, { token });
+      assert.equal(String(file.bytes), 'plan');
+      assert.equal((await send(node, 'lobby', [unsent.upload], { token })).status, 201);
+      assert.equal((await node.status()).date_jump, null);
+    },
+  );
 }
 
 test('messages expire when the new date has lasted a day', limit, async t => {
@@ -75,7 +88,7 @@ test('messages expire when the new date has lasted a day', limit, async t => {
   await pause(SWEEP_MS);
   assert.equal(await count(), 1);
   await restartAt(cluster, 400 * DAY + 25);
-  await until('the message has expired', async () => await count() === 0);
+  await until('the message has expired', async () => (await count()) === 0);
 });
 
 test('what is due anyway expires, and leaves no wrong time in the history', limit, async t => {
@@ -85,7 +98,7 @@ test('what is due anyway expires, and leaves no wrong time in the history', limi
   await operate(cluster, 'POST /api/rooms/brief/retention', { keep: '1h', confirm: true });
   await restartAt(cluster, 400 * DAY);
   await restartAt(cluster, 400 * DAY + 2);
-  await until('the message has expired', async () => await count('brief') === 0);
+  await until('the message has expired', async () => (await count('brief')) === 0);
   await restartAt(cluster, 2);
   assert.equal(await count(), 1);
   const { number } = await must(node, 'POST /api/rooms/lobby/messages', token, { text: 'now' });
@@ -118,13 +131,18 @@ test('a disk that takes no new file does not look like a jump', limit, async t =
 
 test('before finish-upgrade, a renewal does not end the other sessions', limit, async t => {
   const program = programOf('0.4.0');
-  if (!program) { t.skip(noOldRelease); return; }
-  const cluster = await Cluster.prepare({ nodes: 1 }), [node] = cluster.nodes;
+  if (!program) {
+    t.skip(noOldRelease);
+    return;
+  }
+  const cluster = await Cluster.prepare({ nodes: 1 }),
+    [node] = cluster.nodes;
   t.after(() => cluster.down());
   node.program = program;
   await node.start().ready();
   await enable(cluster);
-  const session = await addPerson(cluster, 'kari'), other = await signIn(node, 'kari');
+  const session = await addPerson(cluster, 'kari'),
+    other = await signIn(node, 'kari');
   const { token } = await must(node, 'POST /api/me/token', session);
   node.program = undefined;
   await restartAt(cluster, 400 * DAY);

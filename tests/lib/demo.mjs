@@ -10,7 +10,11 @@ export async function demoEnv() {
     const some = await freePorts(6);
     return some[5] === some[0] + 5 && some;
   });
-  return { PATH: process.env.PATH, DEMO_BIN: program, DEMO_HTTP_BASE: ports[0] - 1,
+  return {
+    PATH: process.env.PATH,
+    DEMO_BIN: program,
+    DEMO_HTTP_BASE: ports[0] - 1,
     DEMO_CLUSTER_BASE: ports[3] - 1,
-    DEMO_RUN: fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-')) };
+    DEMO_RUN: fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-')),
+  };
 }

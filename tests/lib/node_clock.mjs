@@ -3,7 +3,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-const library = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketimeMT.so.1`)
+const library = fs
+  .readdirSync('/usr/lib')
+  .map(dir => `/usr/lib/${dir}/faketime/libfaketimeMT.so.1`)
   .find(file => fs.existsSync(file));
 
 export class NodeClock {
@@ -15,9 +17,15 @@ export class NodeClock {
     this.file = path.join(dir, 'offset');
     this.minutes = 0;
     this.pass(0);
-    this.env = library && { LD_PRELOAD: library, FAKETIME_TIMESTAMP_FILE: this.file,
-      FAKETIME_NO_CACHE: '1', DONT_FAKE_MONOTONIC: '1', NO_FAKE_STAT: '1',
-      FAKETIME_DISABLE_SHM: '1', ASAN_OPTIONS: 'verify_asan_link_order=0' };
+    this.env = library && {
+      LD_PRELOAD: library,
+      FAKETIME_TIMESTAMP_FILE: this.file,
+      FAKETIME_NO_CACHE: '1',
+      DONT_FAKE_MONOTONIC: '1',
+      NO_FAKE_STAT: '1',
+      FAKETIME_DISABLE_SHM: '1',
+      ASAN_OPTIONS: 'verify_asan_link_order=0',
+    };
   }
 
   pass(minutes) {
