@@ -63,7 +63,7 @@ check_shell() {
 
 check_spelling() {
     scripts/sources '*.c' '*.h' '*.md' '*.mjs' '*.heex' '*.html' '*.txt' 'scripts/*' |
-        xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor,cros
+        xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor,cros,som,tyes
 }
 
 # Suppressed: members that only templates use, scopes that could be narrower, variables named like a
