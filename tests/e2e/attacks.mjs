@@ -336,11 +336,11 @@ describe('content of messages', () => {
       const reader = await RawSocket.ofPage(page, { joins: false });
       reader.socket.pause();
       await reader.write(frame(TEXT, page.joinText));
-      // The kernel buffers the first megabytes.
+      // The kernel buffers the first megabytes: up to 32 with the defaults of a new Linux.
       await until('more than 1 MiB waits in the node', async () => {
         await write(4);
         return (await one.status()).web.queued_bytes > 1.05 * 1024 * 1024;
-      }, 30_000, 250);
+      }, 80_000, 250);
       const { number } = await one.post(room, 'the last message');
       reader.socket.resume();
       await reader.until('the last message', () => reader.events.at(-1)?.[1].includes?.(`m-${number}`));

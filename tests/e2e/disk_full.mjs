@@ -166,6 +166,7 @@ describe('a full btrfs', { skip: btrfsProblem === null ? false : `no btrfs can b
     });
     for (let times = 0; times < 5; times++) await read();
     disk.free();
+    disk.flush(); // btrfs gives the space back only with its next commit
     await node.ready();
     await node.post('tea', 'after');
     await isWhole(2);

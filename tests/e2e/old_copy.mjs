@@ -36,6 +36,11 @@ describe('P2: an older copy of a directory', () => {
     await away.kill();
     await say(leader, 5); // only the leader and the node with the old copy have these
     await cluster.level();
+    const { node: { id }, raft } = await old.status();
+    await until('the leader has saved how far that log is', () => {
+      const saved = fs.readFileSync(`${leader.dataDir}/MEMBERS`, 'utf8');
+      return new RegExp(`^member ${id} \\d+ (\\d+)`, 'm').exec(saved)?.[1] >= raft.last_index;
+    });
     await old.kill();
     await leader.kill();
     putBack(old);
