@@ -1,5 +1,6 @@
 /* Random histories with every kind of event, in each data format that has accounts. Each must lead
  * to the same state after a restart, on another node, and after an export and an import.
+ * A kind about a room, its members or the whole chat must also change that state.
  */
 #include <inttypes.h>
 
@@ -7,7 +8,7 @@
 #include "declared.h"
 #include "store_copies.h"
 
-enum { PEOPLE = 6, EVENTS = 900, TRIES = 12, SEEDS = 2 };
+enum { PEOPLE = 6, EVENTS = 900, TRIES = 12, SEEDS = 2, STATE_MAX = 1024 * 1024 };
 
 static uint64_t random_state;
 
@@ -136,6 +137,35 @@ static bool send_kind(struct fixture *fixture, enum event_kind kind)
     return false;
 }
 
+static void add_state(struct buf *out, const struct chat *chat)
+{
+    char deletions[DELETIONS_SIZE] = {0};
+    deletions_encode(deletions, &chat->deletions);
+    buf_append(out, deletions, sizeof deletions);
+    buf_add_u64(out, chat->last_settings);
+    for (const struct chat_room *room = chat->rooms; room != NULL; room = room->hh.next)
+        buf_add(out, shared_slice_or_empty(room->state));
+    for (size_t i = 0; i < accounts_count(chat->accounts); i++)
+        account_encode(out, accounts_at(chat->accounts, i));
+    assert_false(out->overflowed);
+}
+
+/* Returns false if the command was rejected, or if its event has changed nothing. The aggregate
+ * keeps neither messages nor who follows a thread, and account.c asserts that it knows a kind. */
+static bool send_with_effect(struct fixture *fixture, enum event_kind kind)
+{
+    enum kind_subject subject = event_kinds[kind].subject;
+    if (subject == SUBJECT_TALK || subject == SUBJECT_MESSAGE || subject == SUBJECT_ACCOUNT ||
+        kind == EVENT_THREAD_FOLLOWED)
+        return send_kind(fixture, kind);
+    LOCAL_BUF(before, STATE_MAX);
+    LOCAL_BUF(after, STATE_MAX);
+    add_state(&before, &fixture->chat);
+    if (!send_kind(fixture, kind)) return false;
+    add_state(&after, &fixture->chat);
+    return !slice_equal(buf_slice(&before), buf_slice(&after));
+}
+
 static void play(struct fixture *fixture, uint32_t format, unsigned counts[EVENT_KINDS])
 {
     team_ms = DAY_IN_MS;
@@ -149,7 +179,7 @@ static void play(struct fixture *fixture, uint32_t format, unsigned counts[EVENT
     while (fixture->count < EVENTS) {
         enum event_kind kind = some_kind();
         team_ms += draw(4 * 3600 * 1000);
-        counts[kind] += send_kind(fixture, kind);
+        counts[kind] += send_with_effect(fixture, kind);
         if (draw(100) == 0) store_the_rest(fixture);
     }
 }
@@ -170,7 +200,8 @@ static void erased_bodies_change_no_account(void **state)
         enum event_kind unsent = 0;
         for (unsigned seed = 0; seed < SEEDS || unsent != EVENT_KINDS; seed++) {
             if (seed == 10 * SEEDS)
-                fail_msg("format %u accepted no %s", format, event_kinds[unsent].type.at);
+                fail_msg("in format %u, each %s was rejected or changed nothing", format,
+                         event_kinds[unsent].type.at);
             store_teardown(state);
             assert_int_equal(store_setup(state), 0);
             random_state = 100 * format + seed;
