@@ -131,6 +131,20 @@ test('chat.delete after a merge deletes the right message', limit, async t => {
   assert.equal(refused.error, 'message_not_found');
 });
 
+test('a ts finds a reply, and never the neighbour of a deleted message', limit, async t => {
+  const tool = await Tool.start(await Site.open(t)),
+    [a, b] = await tool.post('A', 'B');
+  const reply = await tool.call('chat.postMessage', { text: 'reply', thread_ts: a });
+  const [c] = await tool.post('C');
+  await tool.call('chat.delete', { ts: b });
+  await tool.merge(at(ts(1), 'older'), at(b, 'as B'));
+  await tool.call('chat.update', { ts: reply.ts, text: 'edited' });
+  const { messages } = await tool.call('conversations.replies', { ts: a });
+  assert.deepEqual([messages[1].ts, messages[1].text], [reply.ts, 'edited']);
+  assert.equal((await tool.ask('chat.update', { ts: b, text: 'x' })).error, 'message_not_found');
+  assert.equal(await tool.textOf(c), 'C');
+});
+
 test('a ts survives merges, and an export', limit, async t => {
   const tool = await Tool.start(await Site.open(t));
   await mergeTwice(tool, await tool.post('A', 'B', 'C'));
