@@ -15,7 +15,7 @@ export class Paste {
     addEventListener("keydown", event => {
       isPlain = event.shiftKey && (event.ctrlKey || event.metaKey);
     });
-    addEventListener("keyup", () => { isPlain = false; });
+    for (const type of ["keyup", "blur"]) addEventListener(type, () => { isPlain = false; });
     addEventListener("paste", event => {
       const { target: area, clipboardData: data } = event;
       if (event.defaultPrevented || !data || !(area instanceof HTMLTextAreaElement)) return;

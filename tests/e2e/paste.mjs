@@ -243,6 +243,21 @@ group('pasting', () => {
     assert.equal(await tab.text, text);
   });
 
+  test('a paste from the menu keeps its marks after Ctrl+Shift+Tab', limit, async () => {
+    const tab = await visit(`/${room}`);
+    await tab.box.click();
+    // The page loses the focus before the keys go up, and sees no keys of the later paste.
+    await tab.page.evaluate(() => {
+      dispatchEvent(new KeyboardEvent('keydown', { key: 'Shift', ctrlKey: true, shiftKey: true }));
+      dispatchEvent(new Event('blur'));
+      for (const type of ['keydown', 'keyup']) {
+        addEventListener(type, event => event.stopPropagation(), { capture: true });
+      }
+    });
+    await paste(tab, 'hot tea', '<b>hot</b> tea');
+    await becomes(() => tab.text, '**hot** tea');
+  });
+
   test('too much to convert stays plain, and a hint says so', limit, async () => {
     const tab = await visit(`/${room}`);
     await paste(tab, 'cells', `<table>${'<tr><td colspan=1000>a<td>b'.repeat(1000)}</table>`);
