@@ -23,7 +23,7 @@ struct api_query {  /* of a GET under /api */
 
 static inline bool api_query_has_all_kinds(const struct api_query *query)
 {
-    return memchr(query->kinds, false, sizeof query->kinds) == NULL;
+    return memchr(query->kinds, 0, sizeof query->kinds) == NULL;
 }
 enum { API_EVENTS_MAX = 10000, API_EVENTS_DEFAULT = 1000, API_MESSAGES_DEFAULT = 50 };
 

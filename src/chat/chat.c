@@ -138,6 +138,24 @@ static bool is_account_picture(struct slice list)
            file.width <= PICTURE_SIDE_MAX && file.height <= PICTURE_SIDE_MAX;
 }
 
+static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
+{
+    if (event_kinds[kind].subject == SUBJECT_TALK) return true;
+    if (event_kinds[kind].subject == SUBJECT_MESSAGE) return about != 0 && about_seq != 0;
+    return (about != 0) == kind_has(kind, KIND_ABOUT);
+}
+
+enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
+                                    uint64_t about_seq)
+{
+    struct account_body account;
+    if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
+    if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
+    if (is_account_kind(kind))
+        return account_body_read(&account, kind, body) ? CHAT_ACCEPTED : CHAT_TEXT_INVALID;
+    return event_kinds[kind].body->check(body);
+}
+
 /* Checks a body together with its files. */
 static enum chat_rejection check_content(enum event_kind kind, struct slice body,
                                          struct slice files, uint64_t about, uint64_t about_seq)

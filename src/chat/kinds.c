@@ -355,20 +355,3 @@ bool is_property_kind(enum event_kind kind)
     }
     return event_kinds[kind].format < FORMAT_PROPERTIES || body->newest.size != 0;
 }
-
-static bool has_right_about(enum event_kind kind, uint64_t about, uint64_t about_seq)
-{
-    if (event_kinds[kind].subject == SUBJECT_TALK) return true;
-    if (event_kinds[kind].subject == SUBJECT_MESSAGE) return about != 0 && about_seq != 0;
-    return (about != 0) == kind_has(kind, KIND_ABOUT);
-}
-
-enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
-                                    uint64_t about_seq)
-{
-    struct account_body account;
-    if (kind >= EVENT_KINDS) return CHAT_TEXT_INVALID;
-    if (!has_right_about(kind, about, about_seq)) return CHAT_NO_MESSAGE;
-    if (is_account_kind(kind)) return valid_if(account_body_read(&account, kind, body));
-    return event_kinds[kind].body->check(body);
-}
