@@ -189,6 +189,12 @@ static bool take_version(const struct json *json, struct event *event)
     return has_salt && is_version_lawful(event);
 }
 
+static bool take_salt(const struct json *json, struct event *event)
+{
+    event->salt.is_set = json_get(json, "salt") != NULL;
+    return !event->salt.is_set || take_hex(json, "salt", event->salt.bytes);
+}
+
 static bool take_ts_offset(const struct json *json, struct event *event)
 {
     return json_get(json, "ts_offset") == NULL ||
@@ -234,8 +240,7 @@ const char *event_json_read(struct event *event, bool *has_more, const struct js
     if (json_get(json, "files") != NULL && !file_list_read_json(lists, json_get(json, "files")))
         return "files";
     event->files = buf_slice(lists);
-    event->salt.is_set = json_get(json, "salt") != NULL;
-    if (event->salt.is_set && !take_hex(json, "salt", event->salt.bytes)) return "salt";
+    if (!take_salt(json, event)) return "salt";
     if (!take_hash(json, event)) return "hash";
     if (!take_version(json, event)) return "v";
     if (!take_ts_offset(json, event)) return "ts_offset";

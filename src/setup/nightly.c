@@ -80,12 +80,13 @@ static int run_nightly(const struct args *args)
     bool is_made = make_backup(cli, config->backup.dir, secret_file, has_jumped) == 0;
     bool has_command = is_made && config->backup.command[0] != '\0';
     failed = is_made && code == 0 ? 0 : CHECK_BIT(CHECK_BACKUP);
-    if (has_command && has_jumped)
+    if (has_command && has_jumped) {
         (void)cli_report(cli, "nightly-backup", CLI_DONE,
                          "the date has jumped ahead by more than a day. backup.command may delete "
                          "old copies, so it does not run until the new date has lasted a day");
-    else if (has_command && run_command(cli, config->backup.command) != 0)
+    } else if (has_command && run_command(cli, config->backup.command) != 0) {
         failed |= CHECK_BIT(CHECK_COPY);
+    }
     code = failed == 0 ? CLI_DONE : CLI_REJECTED;
     if (!checks_save(data_dir, CHECK_BACKUP_FILE, failed))
         code = fail(cli, "the result cannot be saved in %s: %s", data_dir, strerror(errno));
