@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/body.h"
 #include "config/config.h"
 
 /* ---- entry points ---- */
@@ -78,12 +79,37 @@ static bool check_lapsed_role(struct task *task)
     return true;
 }
 
+/* The chat would not name the cause. And it would get a text that overflows ACCOUNT_BODY_MAX as an
+ * empty body, which clears a property. */
+static bool check_texts(struct task *task, const struct task_step *step)
+{
+    if (!is_account_kind(step->kind)) return true;
+    FOR_FIELDS(field, body_form(step->kind, &step->body)) {
+        if (field->type != BODY_LINE && field->type != BODY_TEXT) continue;
+        struct slice text = member_slice(&step->body, field->value);
+        size_t most = field->type == BODY_LINE ? (size_t)field->most : ACCOUNT_BODY_MAX;
+        if (text.len > most) {
+            task->outcome =
+                outcome_failed(422, "too_long", "The text has more than %zu bytes.", most);
+            return false;
+        }
+        if (field->type == BODY_LINE && text.len > 0 &&
+            (text_has_controls(text) || slice_find(text, '\n') < text.len))
+            return task_fail(task, 422, "invalid_text", NULL,
+                             "The text must be one line, without control characters.");
+    }
+    return true;
+}
+
 bool task_plan(struct task *task)
 {
     if (task->action->needs_accounts && !accounts_enabled(task->tables.accounts))
         return task_reject(task, CHAT_ACCOUNTS_OFF);
     task->action->plan(task);
-    return task->outcome.status == 0 && check_lapsed_role(task);
+    if (task->outcome.status != 0) return false;
+    for (size_t i = 0; i < task->steps_count; i++)
+        if (!check_texts(task, &task->steps[i])) return false;
+    return check_lapsed_role(task);
 }
 
 /* ---- planning ---- */

@@ -69,6 +69,26 @@ static void a_plan_checks_access_to_its_room(void **state)
     assert_string_equal(plan(*state, OLA, &action_change_room, PRIVATE_KEY, "name=x"), "");
 }
 
+static void plan_unchecked_team(struct task *planned)
+{
+    task_add(planned, EVENT_TEAM_NAMED)->body.text = task_field(planned, "text");
+}
+
+static void a_declaration_checks_what_a_plan_does_not(void **state)
+{
+    const struct action action = {
+        .access = ACTION_ADMIN, .fields = FIELDS({.name = "text"}), .plan = plan_unchecked_team};
+    const int lengths[] = {NAME_MAX_BYTES, NAME_MAX_BYTES + 1, ACCOUNT_BODY_MAX + 1};
+    begin_team(*state);
+    for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
+        char form[2 * ACCOUNT_BODY_MAX] = "text=";
+        memset(form + strlen(form), 'x', (size_t)lengths[i]);
+        assert_string_equal(plan(*state, KARI, &action, "", form), i == 0 ? "" : "too_long");
+    }
+    assert_string_equal(plan(*state, KARI, &action, "", "text=a%0Ab"), "invalid_text");
+    assert_string_equal(plan(*state, KARI, &action, "", "text="), "");
+}
+
 static int free_task(void **state)
 {
     (void)state;
@@ -84,6 +104,7 @@ int main(void)
         STORE_TEST(a_flag_in_a_form_is_false_unless_it_is_true),
         STORE_TEST(a_direct_conversation_is_created_once),
         STORE_TEST(a_plan_checks_access_to_its_room),
+        STORE_TEST(a_declaration_checks_what_a_plan_does_not),
     };
     return cmocka_run_group_tests(tests, NULL, free_task);
 }
