@@ -130,6 +130,28 @@ static void each_declaration_is_complete(void **state)
     }
 }
 
+static void take_member(bool *is_taken, struct struct_member member)
+{
+    if (member.size == 0) return;
+    if (is_taken[member.offset])
+        fail_msg("%s needs its own members of struct account", event_kinds[kind].type.at);
+    is_taken[member.offset] = true;
+}
+
+static void no_two_kinds_share_a_member(void **state)
+{
+    bool is_taken[sizeof(struct account)] = {false};
+    (void)state;
+    for (kind = 0; kind < EVENT_KINDS; kind++) {
+        /* An identity replaces a password. */
+        if (!is_account_kind(kind) || kind == EVENT_IDENTITY_LINKED) continue;
+        take_member(is_taken, event_kinds[kind].body->newest);
+        FOR_FIELDS(field, event_kinds[kind].body) {
+            take_member(is_taken, field->kept);
+        }
+    }
+}
+
 static int set_up(void **state)
 {
     random_state = kind = *(enum event_kind *)*state;
@@ -138,8 +160,9 @@ static int set_up(void **state)
 
 int main(void)
 {
-    struct CMUnitTest tests[EVENT_KINDS] = {cmocka_unit_test(each_declaration_is_complete)};
-    size_t count = 1;
+    struct CMUnitTest tests[EVENT_KINDS] = {cmocka_unit_test(each_declaration_is_complete),
+                                            cmocka_unit_test(no_two_kinds_share_a_member)};
+    size_t count = 2;
     for (enum event_kind one = 0; one < EVENT_KINDS; one++) {
         if (!is_property_kind(one)) continue;
         kinds[one] = one;
