@@ -184,6 +184,34 @@ static bool goes_forward(const struct slack_call *call)
            slack_time_us(call_text(call, "latest")) == 0;
 }
 
+/* The last message of a page. A merge changes its number, and retention may delete the message.
+ * Before FORMAT_TS a cursor has only the number, because release 0.4.0 may get the next request. */
+struct message_cursor {
+    uint64_t number;
+    int64_t ts_us;
+};
+
+static void end_page_after(struct slack_call *call, const struct event *last)
+{
+    const struct web_thread *thread = call->ctx->thread;
+    struct message_cursor cursor = {.number = last->number, .ts_us = ts_of(last)};
+    bool has_ts = thread->report != NULL && thread->report->cluster.format >= FORMAT_TS;
+    end_page(call, &cursor, has_ts ? sizeof cursor : sizeof cursor.number);
+}
+
+/* Returns false if the cursor is missing or invalid. */
+static bool read_cursor(const struct slack_call *call, uint64_t *number)
+{
+    struct slice text = call_text(call, "cursor");
+    struct message_cursor cursor;
+    if (!slice_to_bytes(text, &cursor, sizeof cursor))
+        return slice_to_bytes(text, number, sizeof *number);
+    if (cursor.ts_us < 0) return false;
+    *number = post_find(&call->post, cursor.ts_us);
+    if (*number == 0) *number = cursor.number;
+    return true;
+}
+
 static void on_messages(void *owner, const struct history_result *result)
 {
     struct slack_call *call = owner;
@@ -202,9 +230,10 @@ static void on_messages(void *owner, const struct history_result *result)
                 slack_add_message(call, &result->messages[i - 1].event);
         }
         /* A large read may have stopped before its limit. */
-        bool has_more = place < result->count || result->bytes >= PAGE_BYTES;
-        uint64_t last = has_more ? result->messages[place - 1].event.number : 0;
-        end_page(call, &last, has_more ? sizeof last : 0);
+        if (place < result->count || result->bytes >= PAGE_BYTES)
+            end_page_after(call, &result->messages[place - 1].event);
+        else
+            end_page(call, "", 0);
     }
 }
 
@@ -226,8 +255,7 @@ static void read_messages(struct slack_call *call)
         call_fail(call, "invalid_ts_oldest", "'oldest' must be a ts, or seconds since 1970.");
     } else if (!read_bound(call, true, &query.before)) {
         call_fail(call, "invalid_ts_latest", "'latest' must be a ts, or seconds since 1970.");
-    } else if (begin_page(call, "messages",
-                          slice_to_bytes(call_text(call, "cursor"), &last, sizeof last))) {
+    } else if (begin_page(call, "messages", read_cursor(call, &last))) {
         struct history_asker asker = {.principal = &call->post.bot,
                                       .client = context_client(ctx),
                                       .done = on_messages,
