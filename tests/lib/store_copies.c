@@ -23,7 +23,8 @@ void has_same_accounts(struct fixture *fixture, const struct chat *other)
         const struct room_card *card = catalog_find(fixture->chat.catalog, chat_room_name(room));
         assert_int_equal(chat_find_room(other, chat_room_name(room))->is_deleted, room->is_deleted);
         if (room->is_deleted) continue;
-        const struct room_card *same = catalog_find(other->catalog, slice_skip(card->path, 1));
+        struct slice name = room_is_private(card->key) ? card->key : card->name;
+        const struct room_card *same = catalog_find(other->catalog, name);
         assert_true(same != NULL && slice_equal(same->name, card->name) &&
                     slice_equal(same->key, card->key));
         assert_true(slice_equal(shared_slice_or_empty(chat_find_room(other, card->key)->state),
