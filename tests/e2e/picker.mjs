@@ -207,6 +207,7 @@ test('mentions and the finder find any part of a name, with or without accents',
   for (const [typed, login] of examples) {
     await tab.box.fill(typed);
     await offers('#complete', names[login]);
+    if (typed === '@eredi') await press('ArrowDown'); // inside a word, a match is not preselected
     await press('Enter');
     assert.equal(await tab.text, `@${login} `);
   }
