@@ -120,7 +120,14 @@ test('a reader of older messages keeps the place when the connection is replaced
     return isStill;
   }, 10_000, 300);
 
+  const others = cluster.nodes.slice(1);
+  for (const node of others) node.pause();
   await one.kill();
+  await tab.page.locator('.strip.lost').waitFor();
+  const meanwhile = await place(before_.id);
+  for (const node of others) node.resume();
+  assert.deepEqual(meanwhile, before_);
+  await cluster.leader();
   await post(count + 1, count + 60); // more than a join sends
   await tab.sees(`message ${count + 60}`, 30_000);
   assert.deepEqual(await place(before_.id), before_);
