@@ -9,7 +9,9 @@ const library = fs
   .find(file => fs.existsSync(file));
 
 export class NodeClock {
-  static skip = !library && 'libfaketime is not installed';
+  static skip = process.env.LIVETEA_STATIC
+    ? 'a static program cannot load libfaketime'
+    : !library && 'libfaketime is not installed';
 
   constructor() {
     const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-clock-'));
