@@ -62,9 +62,13 @@ const waiting = tab => tab.page.evaluate(() => window.livetea.outbox.messages.fi
 const unsent = tab => tab.page.locator('#outgoing li:has(.err) .body').allTextContents();
 
 async function choose(tab, id, name) {
-  await tab.page.mouse.move(5, 5);
-  await tab.page.locator(id).hover({ position: { x: 10, y: 10 } });
-  await tab.page.getByRole('button', { name: 'More actions', exact: true }).click();
+  // Without a connection, a strip and the unsent lines appear after a delay and move the message.
+  await until('its menu opens', async () => {
+    await tab.page.mouse.move(5, 5);
+    await tab.page.locator(id).hover({ position: { x: 10, y: 10 } });
+    await tab.page.getByRole('button', { name: 'More actions', exact: true }).click({ timeout: deadline(2000) });
+    return true;
+  });
   await tab.page.getByRole('menuitem', { name, exact: true }).click();
 }
 
