@@ -333,10 +333,10 @@ static void convert_bots(struct node *node, uint64_t now_ms)
     if (!node_append_change(node, buf_slice(&batch), on_appended)) on_appended(node, false);
 }
 
-static bool append_format(struct node *node)
+static bool append_format(struct node *node, uint32_t format)
 {
     char entry[FORMAT_SWITCH_SIZE];
-    format_switch_encode(entry, DATA_FORMAT_NEWEST);
+    format_switch_encode(entry, format);
     return node_append_change(node, slice_make(entry, sizeof entry), on_appended);
 }
 
@@ -355,7 +355,7 @@ static void append(struct node *node, struct change *change)
         return;
     }
     enter(change, APPENDING);
-    bool is_taken = change->request.kind == CHANGE_FORMAT ? append_format(node)
+    bool is_taken = change->request.kind == CHANGE_FORMAT ? append_format(node, DATA_FORMAT_NEWEST)
                                                           : append_bots(node, &change->request);
     if (is_taken) return;
     reject(node, change, "disk_full",
@@ -481,8 +481,8 @@ static void begin_next(struct node *node, uint64_t now_ms)
     }
 }
 
-/* A cluster without messages and bots switches to the newest format by itself: there is nothing yet
- * that older releases would need to read. */
+/* A cluster without messages and bots switches by itself to the newest format that all members
+ * read: there is nothing yet that older releases would need to read. */
 static void begin_with_newest_format(struct node *node)
 {
     struct change_view view;
@@ -492,8 +492,8 @@ static void begin_with_newest_format(struct node *node)
     if (node->options.chat->number > 0 || chat_has_bot_list(node->options.chat)) return;
     if (node->guard.has_gap || !guard_takes_commands(&node->guard)) return;
     node_view(node, &view);
-    if (formats_common(&view, node->id, &node->history.progress, &oldest) == DATA_FORMAT_NEWEST)
-        append_format(node);
+    uint32_t common = formats_common(&view, node->id, &node->history.progress, &oldest);
+    if (common > node->options.dir->format) append_format(node, common);
 }
 
 bool node_awaits_format(const struct node *node, uint64_t now_ms)

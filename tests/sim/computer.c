@@ -516,7 +516,10 @@ uint32_t __wrap_formats_common(const struct change_view *members, uint64_t self,
 {
     const struct computer *computer = (const struct computer *)process_now();
     uint32_t common = __real_formats_common(members, self, progress, oldest);
-    return computer != NULL && computer->simulation->keeps_format_1 ? 1 : common;
+    if (computer == NULL) return common;
+    const struct simulation *simulation = computer->simulation;
+    uint32_t limit = simulation->keeps_format_1 ? 1 : simulation->oldest_reads;
+    return limit != 0 && limit < common ? limit : common;
 }
 
 WRAP(void, propose_pump, struct propose *propose, uint64_t now_ms, int64_t wall_ms);

@@ -1,4 +1,5 @@
-/* Data format 3: the list of bots becomes accounts, and the log keeps the webhooks' cursors. */
+/* Switching the data format. In format 3, the list of bots becomes accounts, and the log keeps the
+ * webhooks' cursors. */
 #include <stdio.h>
 
 #include "cluster/formats.h"
@@ -168,6 +169,36 @@ static void a_node_that_missed_the_upgrade_gets_the_accounts(void **state)
     assert_converted(BOTS, 5 * SHORT_LOG);
 }
 
+/* ---- founders of different releases ---- */
+
+static void assert_format(uint32_t format)
+{
+    for (unsigned i = 0; i < NODES; i++)
+        assert_int_equal(cluster.computers[i].dir.format, format);
+}
+
+/* The earlier release would choose the same, so it does not matter which founder leads. */
+static void a_new_cluster_uses_the_newest_format_that_all_founders_read(void **state)
+{
+    (void)state;
+    for (uint32_t format = 1; format < DATA_FORMAT_NEWEST; format++) {
+        if (format > 1) nodes_end(NULL);
+        nodes_prepare(NODES, SHORT_LOG);
+        cluster.oldest_reads = format;
+        nodes_start_all();
+        nodes_write_many(0, 1, "hello");
+        nodes_agree();
+        assert_format(format);
+
+        cluster.oldest_reads = 0;
+        simulation_run(&cluster, 2000);
+        assert_format(format); /* the message keeps it from switching by itself */
+        make_change(CHANGE_FORMAT, 0);
+        nodes_write_many(0, 1, "hello");
+        assert_converted(0, 2);
+    }
+}
+
 /* ---- cursors ---- */
 
 static void save_cursor(void *next)
@@ -232,6 +263,8 @@ int main(void)
         cmocka_unit_test_teardown(a_list_without_bots_makes_no_event, nodes_end),
         cmocka_unit_test_teardown(the_next_leader_converts_the_bots_once, nodes_end),
         cmocka_unit_test_teardown(a_node_that_missed_the_upgrade_gets_the_accounts, nodes_end),
+        cmocka_unit_test_teardown(a_new_cluster_uses_the_newest_format_that_all_founders_read,
+                                  nodes_end),
         cmocka_unit_test_teardown(format_2_has_no_cursors_in_the_log, nodes_end),
         cmocka_unit_test_teardown(cursors_survive_snapshots_and_a_restart_of_all_nodes, nodes_end),
     };
