@@ -120,7 +120,8 @@ describe('a chat that was imported and then used', () => {
     await slack('brief', 'U1', 'expired in between');
     await slack('D1', 'U2', 'direct in Slack');
     ({ number: oldNumber } = await say('kari', 'general', 'here 1'));
-    await until('the webhook has it', () => got.includes('here 1'));
+    // A new webhook begins after ten seconds.
+    await until('the webhook has it', () => got.includes('here 1'), 30_000);
     await say('kari', 'general', `see ${node.url}/general/${oldNumber}, ${node.url}/general/thread/${oldNumber} and https://a.example/other/${oldNumber} @ola`);
     await must(node, `PUT /api/rooms/general/threads/${oldNumber}/following`, tokens.per, { following: true });
     await say('ola', 'general', 'reply here', { thread: oldNumber });
