@@ -47,6 +47,25 @@ static void behind_a_barrier_everything_accepted_before_is_here(void **state)
     }
 }
 
+/* The leader answers while this node's disk still holds up the last entries. */
+static void a_barrier_waits_for_a_slow_disk(void **state)
+{
+    for (unsigned missed = 1; missed <= 5; missed++) {
+        struct barrier barrier = {.request.on_barrier = on_barrier};
+        struct computer *computer = &cluster.computers[nodes_follower()];
+        unsigned leader = nodes_leader()->place;
+        raft_disk_stick(&computer->disk, true);
+        uint64_t number = nodes_write_many(leader, missed, "hello");
+        nodes_ask_barrier(computer, &barrier.request);
+        simulation_run(&cluster, 100);
+        assert_false(barrier.is_over);
+        raft_disk_stick(&computer->disk, false);
+        WAIT_FOR(barrier.is_over);
+        assert_int_equal(barrier.status, 0);
+        assert_int_equal(computer->applied, number);
+    }
+}
+
 static void a_node_that_forms_lets_nobody_wait_for_ever(void **state)
 {
     struct message message;
@@ -256,6 +275,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, nodes_three, nodes_end)
     const struct CMUnitTest tests[] = {
         PROMISE_WITH("P6", a_refusal_of_the_leader_comes_back, nodes_three, nodes_end),
+        PROMISE_WITH("P5 P9", a_barrier_waits_for_a_slow_disk, nodes_three, nodes_end),
         PROMISE_WITH("P5 P9", behind_a_barrier_everything_accepted_before_is_here, nodes_three,
                      nodes_end),
         PROMISE_WITH("P6", a_node_that_forms_lets_nobody_wait_for_ever, NULL, nodes_end),
