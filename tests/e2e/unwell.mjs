@@ -52,7 +52,11 @@ test('a history near store.map_size is reported, and a full one takes nothing', 
       assert.ok(accepted < 5000, 'it acknowledges more than fits');
       return answers.every(answer => answer.status === 201);
     };
-    while (!/history nearly full/.test(node.log())) await fill();
+    while (!/history nearly full/.test(node.log())) {
+      assert.ok(await fill(), 'it refuses messages before it has warned');
+      // The warning comes 2.4 MiB before the end, which one large commit would skip.
+      if (accepted > 3000) await node.events({ after: accepted - 1, upTo: accepted });
+    }
     assert.equal(await statusSays(node, /tea-1 is close to store\.map_size/), 1);
     while (await fill());
 
