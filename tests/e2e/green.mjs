@@ -106,7 +106,11 @@ else if (apart(import.meta.url)) describe('green', () => {
     const status = await says(one, 1, /^All 3 nodes are up\. None may fail\. HTTPS does not work on tea-2, tea-3: /);
     assert.deepEqual(status.members.map(member => member.problems), [[], ['https'], ['https']]);
     assert.match(await banner(one), /HTTPS does not work on tea-2, tea-3/);
-    assert.match(await two.must('curl -s localhost:4000/metrics'), /^livetea_problem\{check="https"\} 1$/m);
+    // A node's own metrics are up to a second old, so its heartbeat can be faster.
+    await until('the metrics name it', async () => {
+      const metrics = await two.must('curl -s localhost:4000/metrics');
+      return /^livetea_problem\{check="https"\} 1$/m.test(metrics);
+    });
     for (const machine of [two, three]) await machine.must('systemctl start caddy');
     await green(one);
   });
