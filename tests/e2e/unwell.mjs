@@ -52,13 +52,15 @@ test('a history near store.map_size is reported, and a full one takes nothing', 
       assert.ok(accepted < 5000, 'it acknowledges more than fits');
       return answers.every(answer => answer.status === 201);
     };
-    while (!/history nearly full/.test(node.log())) {
-      assert.ok(await fill(), 'it refuses messages before it has warned');
-      // The warning comes 2.4 MiB before the end, which one large commit would skip.
+    // The warning comes 2.4 MiB before a reserve of 4 MiB. One large commit could skip either.
+    const fillSlowly = async () => {
       if (accepted > 3000) await node.events({ after: accepted - 1, upTo: accepted });
-    }
+      return fill();
+    };
+    while (!/history nearly full/.test(node.log()))
+      assert.ok(await fillSlowly(), 'it refuses messages before it has warned');
     assert.equal(await statusSays(node, /tea-1 is close to store\.map_size/), 1);
-    while (await fill());
+    while (await fillSlowly());
 
     assert.equal(await statusSays(node, /has reached store\.map_size/), 3);
     assert.match((await request(`${node.url}/readyz?verbose`)).text, /\[-\]disk .*store\.map_size/);
@@ -68,9 +70,15 @@ test('a history near store.map_size is reported, and a full one takes nothing', 
     assert.match(backup.err, /store\.map_size.*--stale/);
     await until('all that it acknowledged is stored', async () => (await node.status()).chat.durable === accepted);
 
+    // What a burst leaves beyond the reserve waits in raft's log.
+    await node.stop();
+    await node.start(['--store-map-size', '66MiB']).ready();
+    while (await fill());
+
     await node.stop();
     await node.start(['--store-map-size', '128MiB']).ready();
     assert.equal((await node.post('tea', 'again')).number, accepted + 1);
+    await node.events({ after: accepted, upTo: accepted + 1 });
     assert.equal(await statusSays(node, /the chat stops\.\n/), 0);
   } finally {
     await cluster.down();
