@@ -194,7 +194,7 @@ describe('with accounts', () => {
     await becomes(reads, Array(9).fill(false));
     await becomes(hasMention, false);
     assertError(await ask(node, `PATCH ${where}`, ola, { text: 'back' }), 410, 'removed');
-    await until('the webhook is told',
+    await until('the webhook receives the event',
       () => delivered.some(event => JSON.stringify(event).includes('messages_expired')), 30_000);
     await expire(cluster, 'plans', async () => (await textsOf(node, 'plans', ola)).length === 0);
   });

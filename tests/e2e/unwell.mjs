@@ -70,7 +70,7 @@ test('a history near store.map_size is reported, and a full one takes nothing', 
     assert.match(backup.err, /store\.map_size.*--stale/);
     await until('all that it acknowledged is stored', async () => (await node.status()).chat.durable === accepted);
 
-    // What a burst leaves beyond the reserve waits in raft's log.
+    // A burst can exceed the reserve. Those messages wait in raft's log until the map is larger.
     await node.stop();
     await node.start(['--store-map-size', '66MiB']).ready();
     while (await fill());
