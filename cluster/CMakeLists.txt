@@ -7,7 +7,7 @@ livetea_layer(cluster
         gossip/presence.c
         health/node_disk.c health/node_problems.c health/node_reach.c health/node_rivals.c
         health/quorum.c
-        health/checks.c health/node_failover.c
+        health/checks.c health/node_failover.c health/node_healing.c
         members/change.c members/join_token.c members/membership.c members/node_admit.c
         members/node_bootstrap.c members/redeem.c
         members/node_bots.c members/node_change.c members/node_change_request.c members/node_join.c

@@ -86,6 +86,9 @@ struct node_options {
     unsigned keep_log;       /* raft makes a snapshot after this many entries, and keeps as many */
     uint64_t keep_log_bytes; /* limit in bytes for these entries; 0: LOG_BYTES_MAX */
     unsigned heartbeat_ms, election_timeout_ms;
+    bool may_heal;         /* cluster.heal */
+    uint32_t boot_wait_ms; /* cluster.boot_wait; UINT32_MAX: forever */
+    const char *boot_id;   /* changes when the machine boots; NULL or empty: unknown */
 };
 
 /* Returns at once, before the node has found its place. Returns 0, ERR_BIND, ERR_CONFIG, ERR_DATA

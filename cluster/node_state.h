@@ -6,7 +6,7 @@
  *   node, status, node_raft, node_admit, node_change_request, node_change, node_join,
  *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap, node_disk,
  *   node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
- *   node_bots, node_raft_io, node_files, node_state
+ *   node_bots, node_raft_io, node_files, node_healing, node_state
  *
  * A node goes through these phases:
  *
@@ -29,6 +29,7 @@
 #include "cluster/gossip/node_heartbeats.h"
 #include "cluster/health/node_disk.h"
 #include "cluster/health/node_failover.h"
+#include "cluster/health/node_healing.h"
 #include "cluster/health/node_problems.h"
 #include "cluster/health/node_reach.h"
 #include "cluster/health/node_rivals.h"
@@ -85,6 +86,7 @@ struct node {
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
     struct history history;                     /* node_rollback.c */
+    struct healings healings;                   /* node_healing.c */
     struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */
     struct problems problems;                   /* node_problems.c */

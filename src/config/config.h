@@ -96,6 +96,7 @@ struct config {
         char join[CONFIG_LIST_MAX + 1];
         char join_token[JOIN_TOKEN_MAX + 1];
         uint32_t heartbeat_ms, election_timeout_ms;
+        bool heal;
         struct peer peers[PEERS_MAX]; /* sorted, including this node */
         size_t peers_count;           /* 0 = a single node */
     } cluster;

@@ -404,6 +404,9 @@ const struct setting settings[] = {
      .fallback = "400ms", .sharing = SHARE_AT_START,
      .help = "The others replace a leader after one to two times this long without a heartbeat. At "
              "least 10 heartbeats. Across data centres, use 1s and a heartbeat of 100ms."},
+    {"cluster", "heal", "BOOL", SWITCH_AT(cluster.heal), .fallback = "true",
+     .help = "A node whose data is old, damaged or missing repairs it from the other nodes. With "
+             "false, it exits with code 3 instead."},
     {"store", "keep_log", "N", COUNT_AT(store.keep_log, 64, 1000000), .fallback = "8192",
      .sharing = SHARE_AT_START,
      .help =

@@ -951,6 +951,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .welcome = domain->welcome,
         .heartbeat_ms = config->cluster.heartbeat_ms,
         .election_timeout_ms = config->cluster.election_timeout_ms,
+        .may_heal = config->cluster.heal,
     };
     return node_start(&domain->node, &node_options, errmsg);
 }

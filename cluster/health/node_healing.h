@@ -1,0 +1,16 @@
+/* Keeps what this node has found wrong with its own data, and how far the repair is. Other files
+ * do the repairs, and report here. For the domain thread. */
+#pragma once
+#include "cluster/health/healing.h"
+
+struct node;
+
+struct healings { /* only node_healing.c changes it */
+    struct healing of[HEALING_CAUSES];
+};
+
+/* Reports the present state, with whole sentences for an operator. The same report may be repeated
+ * at every tick: only a new step is logged. */
+__attribute__((format(printf, 4, 5))) void node_healing(struct node *node, enum healing_cause cause,
+                                                        enum healing_step step, const char *format,
+                                                        ...);
