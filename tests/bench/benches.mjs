@@ -1,7 +1,7 @@
 // The benchmarks of docs/performance.md, by name.
 import fs from 'node:fs';
 import { pause } from '../lib/wait.mjs';
-import { backfill, restart } from './history.mjs';
+import { backfill, heal, restart } from './history.mjs';
 import { across, alone, coresOf, faultsOf, limitProgram, loadProgram, measure, median, nodesOf, pidsOf, setting, withNodes } from './nodes.mjs';
 import { api, ofLevels, peers, rates } from './peers.mjs';
 import { push } from './push.mjs';
@@ -159,6 +159,7 @@ export const benches = {
     run: () => failover(3, leader => leader.stop()) },
   restart,
   backfill,
+  heal,
   search,
   weight: {
     id: 'F17', what: 'bytes until a room with 60 messages is live', isExact: true,

@@ -1,5 +1,5 @@
 // `scripts/bench company`: what changes cost one node while everybody has a page open, in turns
-// with release 0.3.0. Both begin with a copy of the same data, which 0.3.0 has imported.
+// with release 0.4.0. Both begin with a copy of the same data, which 0.4.0 has imported.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -32,7 +32,7 @@ async function busy(node, act) {
   return { share: (cpuMs(node) - before) / ms, ms };
 }
 
-/* Waits for the work of a start: the search filter, and in 0.3.0 the scan for mentions. */
+/* Waits for the work of a start, such as the search filter. */
 async function calm(node) {
   let before = 0;
   await until('the node is idle', async () => {
@@ -227,7 +227,7 @@ async function measureSize(people, messages, repeats, isPresenceOnly) {
       for (const release of releases.slice(isPresenceOnly ? 1 : 0)) release.runs.push(await run(cluster, company, entered, release, isPresenceOnly));
     }
     const line = (what, ...cells) => what.padEnd(46) + cells.map(cell => cell.padStart(12)).join('');
-    const table = () => [line(`${people} people, ${messages} messages`, '0.3.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {
+    const table = () => [line(`${people} people, ${messages} messages`, '0.4.0', 'now', 'ratio'), ...Object.entries(rows).map(([name, what]) => {
       const [was, is] = releases.map(({ runs }) => median(runs.map(figures => figures[name])));
       return line(`  ${what}`, short(was), short(is), (is / was).toFixed(3));
     }), `  the first build of the counts took ${short(build / 1000)} s; their checkpoint has ${short(checkpoint / 1e6)} MB`];

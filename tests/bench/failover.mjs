@@ -1,5 +1,5 @@
 // `scripts/bench failover`: how long a fault stops writes and pages, with default timeouts and with
-// accounts, in turns with release 0.3.0. It runs in namespaces of its own, so several of these
+// accounts, in turns with release 0.4.0. It runs in namespaces of its own, so several of these
 // programs can run side by side.
 //
 //   killed                    from kill -9 of the leader until a write is acknowledged; also etcd
@@ -35,12 +35,12 @@ function refuse(text, code) {
   process.exit(code);
 }
 
-/* The route `names` is Caddy with a name for each machine, which 0.3.0 does not have. */
+/* The route `names` is Caddy with a name for each machine. */
 async function startBoth(route) {
-  const template = fileOf('0.3.0', 'deploy/setup.caddy.in');
+  const template = fileOf('0.4.0', 'deploy/setup.caddy.in');
   const how = { hasAccounts: true, hasCaddy: route !== 'direct' };
   return { now: await Network.start({ ...how, hasMachineNames: route === 'names' }),
-    '0.3.0': await Network.start({ ...how, program: oldRelease(), template }) };
+    '0.4.0': await Network.start({ ...how, hasMachineNames: route === 'names', program: oldRelease(), template }) };
 }
 
 const shown = ms => (ms >= CAP_MS ? `>${short(CAP_MS)}` : short(ms));

@@ -1,8 +1,8 @@
-// The cost of a long history: a restart, and a new node.
+// The cost of a long history: a restart, a new node, and a node that heals.
 import fs from 'node:fs';
 import { request } from '../lib/http.mjs';
-import { pause } from '../lib/wait.mjs';
-import { loadProgram, measure, nodesOf, pidsOf, withNodes } from './nodes.mjs';
+import { pause, until } from '../lib/wait.mjs';
+import { loadProgram, measure, nodesOf, pidsOf, setting, withNodes } from './nodes.mjs';
 
 /* Resolves to the time from exec until /readyz succeeds, and the memory of the process then. */
 async function startTime(node) {
@@ -43,7 +43,7 @@ export const restart = {
  * ready. */
 async function joinEmpty(cluster, events) {
   const from = performance.now();
-  const node = await cluster.startNode();
+  const node = await cluster.startNode({ program: setting.program });
   const added = await (await cluster.leader()).admin('POST', 'members', { name: node.name, address: node.address });
   if (added.status !== 200) throw new Error(`members add: ${added.status} ${added.text}`);
   while (!await node.isReady()) {
@@ -70,4 +70,27 @@ export const backfill = {
     return { raw: { load, joined, snapshots, filling }, faults: snapshots > 0 ? [] : ['no snapshot was made'],
              values: { snapshot: Math.max(...said.map(({ raft }) => raft.snapshot_max_ms ?? 0)), rate: joined.events / joined.seconds },
              limits: { rate: filling.events / filling.append_s } };
+  }) };
+
+/* Empties a follower's disk. Resolves to the seconds from exec until it is ready and votes. */
+async function healEmpty(cluster) {
+  const [node] = await cluster.followers();
+  await node.kill();
+  fs.rmSync(node.dataDir, { recursive: true });
+  const from = performance.now();
+  node.start();
+  const votes = ({ name, role }) => name === node.name && role === 'voter';
+  await until(`${node.name} votes again`, async () =>
+    await node.isReady() && (await node.status()).members.some(votes), 600_000, 20);
+  return (performance.now() - from) / 1000;
+}
+
+export const heal = {
+  what: 'a node that has lost that history heals',
+  figures: { seconds: { says: 'until it votes again, s' },
+             ratio: { says: "times as long as a new node's backfill" } },
+  run: ({ events }) => withNodes(3, { events }, async cluster => {
+    const joined = await joinEmpty(cluster, await cluster.level());
+    const seconds = await healEmpty(cluster);
+    return { raw: { joined }, faults: [], values: { seconds, ratio: seconds / joined.seconds } };
   }) };

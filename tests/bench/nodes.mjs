@@ -22,8 +22,9 @@ export const limitProgram = path.join(build, 'tests/bench/bench_limit');
 export const programs = [process.env.LIVETEA_BIN, loadProgram, limitProgram, path.join(build, 'tests/bench/bench_fill')];
 export const isPinned = os.cpus().length >= 2;
 export const nodeCore = '0', loadCore = '1';
-/* Returns the program of release 0.3.0. The first call builds it. */
-export const oldRelease = () => execFileSync(path.join(top, 'scripts/old-release'), ['0.3.0', 'optimised'], { encoding: 'utf8' }).trim();
+/* Returns the program of release 0.4.0. The first call builds it. */
+export const oldRelease = () => execFileSync(path.join(top, 'scripts/old-release'), ['0.4.0', 'optimised'], { encoding: 'utf8' }).trim();
+const OLD_FORMAT = '4';
 
 export const say = text => process.stderr.write(`${text}\n`);
 
@@ -97,7 +98,8 @@ async function prepare(count, { events, rooms, members, fillWith }) {
   checkDisk(count, events);
   const cluster = await Cluster.prepare({ nodes: count }), made = { cluster };
   try {
-    if (events > 0) made.filling = await fill(cluster, events, { more: fillWith });
+    const format = setting.program === undefined ? [] : ['--format', OLD_FORMAT];
+    if (events > 0) made.filling = await fill(cluster, events, { more: [...format, ...fillWith] });
     if (people > 0 || populate) {
       await startAll(cluster, people > 0 ? fillOptions : []);
       made.team = await (populate ?? makeTeam)(cluster, people, roomsFor(rooms, members));

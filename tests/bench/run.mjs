@@ -73,7 +73,7 @@ async function compare(names, variants, pairs = rounds, events = 10_000_000) {
   return { text: ratiosTable(runs, variants), faults: faultsIn(runs), runs };
 }
 
-const releases = change => [{ title: 'this build', change }, { title: '0.3.0', change: { ...change, program: oldRelease() } }];
+const releases = change => [{ title: 'this build', change }, { title: '0.4.0', change: { ...change, program: oldRelease() } }];
 const stores = names => names.map(name => ({ title: name, instead: name }));
 const together = parts => ({ text: parts.map(({ text }) => text).join('\n\n'), faults: parts.flatMap(({ faults }) => faults), runs: parts.flatMap(({ runs }) => runs) });
 const busy = title => [{ title, change: { isBusy: true } }, { title: 'usual' }];

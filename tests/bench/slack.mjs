@@ -78,7 +78,7 @@ export const slack = {
       fs.mkdirSync(node.dir);
       const values = timed([zip], node.dataDir);
       const { imported } = JSON.parse(fs.readFileSync(path.join(node.dataDir, 'slack-report.json'), 'utf8')).messages;
-      // Release 0.3.0 cannot merge.
+      // Only this build's merge is measured.
       if (setting.program === undefined) Object.assign(values, await merge(cluster));
       return { raw: { messages }, values, faults: imported === messages ? [] : [`${imported} of ${messages} messages were imported`] };
     } finally {

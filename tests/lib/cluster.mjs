@@ -352,11 +352,12 @@ export class Cluster {
 
   /* Starts a new node with an empty directory. It asks to join, and becomes a member by `members
    * add`. To reuse a name, pass the `number` of a node that was removed and has ended. */
-  async startNode({ number = Math.max(...this.nodes.map(node => node.number)) + 1, options = [] } = {}) {
+  async startNode({ number = Math.max(...this.nodes.map(node => node.number)) + 1, options = [], program: release } = {}) {
     const before = this.nodes.findIndex(node => node.number === number);
     if (this.nodes[before]?.isUp) throw new Error(`tea-${number} is already running`);
     const [httpPort, clusterPort] = before < 0 ? await freePorts(2) : [this.nodes[before].httpPort, this.nodes[before].clusterPort];
     const node = new Node(this, number, httpPort, clusterPort);
+    node.program = release;
     node.join = this.nodes.filter(one => one.number !== number).slice(0, 7).map(one => `${one.name}=${one.address}`).join(', ');
     if (before < 0) this.nodes.push(node);
     else {
