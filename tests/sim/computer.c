@@ -318,6 +318,9 @@ static void start(void *argument)
         .keep_log_bytes = simulation->keep_log_bytes,
         .heartbeat_ms = HEARTBEAT_MS,
         .election_timeout_ms = ELECTION_MS,
+        .may_heal = simulation->may_heal,
+        .boot_wait_ms = simulation->boot_wait_ms,
+        .boot_id = computer->boot_id,
     };
     must(node_start(&computer->node, &options, &errmsg), &errmsg);
     computer_start_files(computer);
@@ -387,6 +390,7 @@ static void on_ended(struct process *process, int exit_code, const char *error_m
     check_exit(computer);
     struct file_disk *disk = &computer->file_disk;
     clean_up(computer, false, disk->has_struck && disk->cuts_power);
+    computer->boots += disk->has_struck && disk->cuts_power;
     file_disk_close_all(disk);
     if (disk->has_struck) computer->simulation->file_facts[disk->cuts_power ? CUTS : KILLS]++;
 }
@@ -430,12 +434,15 @@ bool computer_start(struct computer *computer)
     computer->saved_date[0] = '\0';
     computer->answered_last = &computer->responded;
     computer->dir.lock_fd = -1;
+    snprintf(computer->boot_id, sizeof computer->boot_id, "%016x%016x", computer->place + 1,
+             computer->boots);
     process_begin(&computer->process);
     return process_run(&computer->process, start, computer);
 }
 
 void computer_kill(struct computer *computer, bool is_power_loss)
 {
+    computer->boots += is_power_loss;
     if (!computer->process.is_running) return;
     trace(computer->process.schedule, "---- kill %s", computer->name);
     computer->simulation->kills++;
@@ -494,10 +501,19 @@ void computer_save(struct computer *computer, bool is_image)
 
 void computer_put_back(struct computer *computer)
 {
+    computer->boots += computer->copy.is_image;
     directory_put_back(&computer->copy, computer->path, &computer->disk.log);
     file_disk_accept(&computer->file_disk, &computer->process);
     check_files_wiped(computer);
     computer->is_odd = true;
+}
+
+void computer_move(struct computer *computer)
+{
+    computer_kill(computer, true);
+    unsigned moves = ++computer->simulation->network.moves[computer->place];
+    snprintf(computer->address, sizeof computer->address, "10.0.%u.%u:7000", moves,
+             computer->place + 1);
 }
 
 void computer_fill_disk(struct computer *computer, bool is_full)

@@ -28,8 +28,9 @@ struct computer {
     struct raft_disk disk;
     struct file_disk file_disk;
     struct directory_copy copy;
-    bool is_odd;   /* somebody has touched its directory */
-    int exit_code; /* of the last process: -1 if it was killed */
+    unsigned boots; /* how often it has lost power */
+    bool is_odd;    /* somebody has touched its directory */
+    int exit_code;  /* of the last process: -1 if it was killed */
     char last_words[1024];
 
     unsigned told[CLUSTER_OTHER_HISTORY + 1]; /* cluster events by kind */
@@ -59,6 +60,7 @@ struct computer {
 
     /* The process's */
     struct data_dir dir;
+    char boot_id[40];
     char saved_date[64]; /* what this process last wrote to TRUSTED_DATE_FILE */
     struct chat chat;
     struct event_store *store;
@@ -81,7 +83,8 @@ void computer_init(struct computer *computer, struct simulation *simulation, uns
 void computer_free(struct computer *computer);
 /* Returns false if the process exits at once. */
 bool computer_start(struct computer *computer);
-/* Kills the process; after a power loss the others learn nothing of it. */
+/* Kills the process. After a power loss the others learn nothing of it, and the next process sees
+ * another boot id. */
 void computer_kill(struct computer *computer, bool is_power_loss);
 /* As SIGTERM. */
 void computer_stop(struct computer *computer);
@@ -89,8 +92,10 @@ void computer_stop(struct computer *computer);
 void computer_empty(struct computer *computer);
 /* Copies the directory; see directory.h. */
 void computer_save(struct computer *computer, bool is_image);
-/* Replaces the directory of a computer that is off by that copy. */
+/* Replaces the directory of a computer that is off by that copy. An image needs a boot. */
 void computer_put_back(struct computer *computer);
+/* Cuts the power, and gives the computer another address, also in cluster.advertise. */
+void computer_move(struct computer *computer);
 void computer_fill_disk(struct computer *computer, bool is_full);
 /* Reads the whole event store, for the checker. */
 void computer_tell_history(struct computer *computer);

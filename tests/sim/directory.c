@@ -85,7 +85,9 @@ void directory_save(struct directory_copy *copy, const char *path, const struct 
                     bool is_image)
 {
     directory_copy_free(copy);
-    snprintf(copy->path, sizeof copy->path, "%.180s.copy", path);
+    static unsigned copies;
+    snprintf(copy->path, sizeof copy->path, "%.180s.copy%u", path, ++copies);
+    copy->is_image = is_image;
     copy_tree(path, copy->path, is_image);
     disk_log_copy(&copy->log, log);
 }

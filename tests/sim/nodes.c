@@ -35,6 +35,14 @@ int nodes_three(void **state)
     return 0;
 }
 
+void nodes_begin_healing(unsigned count, unsigned keep_log, uint32_t boot_wait_ms)
+{
+    nodes_prepare(count, keep_log);
+    cluster.may_heal = true;
+    cluster.boot_wait_ms = boot_wait_ms;
+    nodes_start_all();
+}
+
 unsigned nodes_add(const char *name)
 {
     unsigned place = simulation_add(&cluster);
@@ -62,6 +70,39 @@ int nodes_end(void **state)
         if (cluster.computers[i].process.is_running) nodes_stop(i);
     simulation_close(&cluster);
     return 0;
+}
+
+/* ---- what happens to machines ---- */
+
+void nodes_take_image(unsigned place)
+{
+    computer_save(&cluster.computers[place], true);
+}
+
+void nodes_boot(unsigned place)
+{
+    computer_kill(&cluster.computers[place], true);
+    nodes_start(place);
+}
+
+void nodes_boot_image(unsigned place)
+{
+    computer_kill(&cluster.computers[place], true);
+    computer_put_back(&cluster.computers[place]);
+    nodes_start(place);
+}
+
+void nodes_boot_empty(unsigned place)
+{
+    computer_kill(&cluster.computers[place], true);
+    computer_empty(&cluster.computers[place]);
+    nodes_start(place);
+}
+
+void nodes_boot_moved(unsigned place)
+{
+    computer_move(&cluster.computers[place]);
+    nodes_start(place);
 }
 
 /* ---- what is so ---- */

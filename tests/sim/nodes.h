@@ -21,6 +21,8 @@ void nodes_start_all(void);
 void nodes_begin(unsigned count, unsigned keep_log);
 /* Begins three that keep a long log. A setup: `state` may be NULL. */
 int nodes_three(void **state);
+/* Begins nodes with cluster.heal and this cluster.boot_wait. Other tests run without both. */
+void nodes_begin_healing(unsigned count, unsigned keep_log, uint32_t boot_wait_ms);
 /* Adds a computer that joins under this name. Returns its place. */
 unsigned nodes_add(const char *name);
 void nodes_start(unsigned place);
@@ -30,6 +32,14 @@ void nodes_stop(unsigned place);
 int nodes_exit(unsigned place);
 /* Stops all, and frees everything. A teardown: `state` may be NULL. */
 int nodes_end(void **state);
+
+/* Takes an image of a computer's disk. Its node may be running. */
+void nodes_take_image(unsigned place);
+/* Each of these cuts a computer's power, and starts its node again. */
+void nodes_boot(unsigned place);
+void nodes_boot_image(unsigned place); /* uses up the image */
+void nodes_boot_empty(unsigned place);
+void nodes_boot_moved(unsigned place);
 
 /* The leader, if it is ready; or NULL. */
 struct computer *nodes_leader(void);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -73,6 +74,17 @@ unsigned simulation_add(struct simulation *simulation)
     add_computer(simulation);
     simulation->computers[place].joins = true;
     return place;
+}
+
+unsigned simulation_clone(struct simulation *simulation, unsigned original)
+{
+    const struct computer *from = &simulation->computers[original];
+    struct computer *clone = &simulation->computers[simulation_add(simulation)];
+    memcpy(clone->name, from->name, sizeof clone->name);
+    clone->joins = from->joins;
+    directory_save(&clone->copy, from->path, &from->disk.log, true);
+    computer_put_back(clone);
+    return clone->place;
 }
 
 unsigned simulation_leader(struct simulation *simulation)

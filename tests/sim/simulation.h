@@ -81,9 +81,11 @@ struct simulation {
     unsigned window;   /* ids that the chat remembers */
     unsigned keep_log; /* see struct node_options */
     uint64_t keep_log_bytes;
-    unsigned rate;      /* commands of one sender in RATE_MS; 0: any number */
-    unsigned lookup_ms; /* between searching the store for a command and sending it */
-    unsigned disk_ms;   /* for a write, unless something makes the disk slow */
+    unsigned rate;         /* commands of one sender in RATE_MS; 0: any number */
+    unsigned lookup_ms;    /* between searching the store for a command and sending it */
+    unsigned disk_ms;      /* for a write, unless something makes the disk slow */
+    bool may_heal;         /* cluster.heal; off unless a test sets it */
+    uint32_t boot_wait_ms; /* cluster.boot_wait; 0 unless a test sets it */
     /* What happened */
     char complaint[1100]; /* a node that exited for no good reason; empty: none */
     uint64_t kills, exits, elections, gaps, searched_again, found, changes, rejoined, outlooks,
@@ -106,6 +108,9 @@ void simulation_close(struct simulation *simulation);
 void simulation_run(struct simulation *simulation, uint64_t for_ms);
 /* Adds an empty computer, which asks to join. Returns its place. */
 unsigned simulation_add(struct simulation *simulation);
+/* Adds a computer at a new address, with the name, the settings and a disk image of this one. It
+ * is off. Returns its place. */
+unsigned simulation_clone(struct simulation *simulation, unsigned original);
 
 /* The place of the leader in the highest term, or `count`. */
 unsigned simulation_leader(struct simulation *simulation);
