@@ -43,6 +43,7 @@ static struct member_status show_heartbeat(const struct node *node, uint64_t id,
                                    .backup_lacks = heartbeat->backup_lacks,
                                    .settings = heartbeat->settings,
                                    .warnings = heartbeat->warnings,
+                                   .healings = heartbeat->healings,
                                    .failed_checks = heartbeat->failed_checks,
                                    .pushes_sent = heartbeat->pushes_sent,
                                    .pushes_failed = heartbeat->pushes_failed,
@@ -110,6 +111,7 @@ static struct member_status show_neighbour(const struct node *node,
         member.is_map_low = member.is_map_full = member.is_disk_slow = member.has_rival = false;
         member.failed_checks = 0;
         member.warnings = (struct member_warnings){.settings = ""};
+        member.healings = (struct healings){0};
         member.is_elsewhere = node_is_elsewhere(node, neighbour->id);
     }
     return member;

@@ -4,6 +4,7 @@
 
 #include "base/histogram.h"
 #include "base/limits.h"
+#include "cluster/health/healing.h"
 #include "store/trusted_date.h"
 
 enum { REASON_MAX = 640 }; /* bytes of a sentence that explains a problem, with its 0 */
@@ -82,12 +83,13 @@ struct member_status {
     bool is_silent;         /* away for this node, but other nodes hear it */
     struct member_settings settings;
     struct member_warnings warnings;
-    uint32_t failed_checks; /* bits of enum check (health/checks.h); 0 if it is away */
-    uint32_t unheard;       /* bit i: it does not hear members[i], which is running */
-    uint32_t hears;         /* bit i: it heard members[i] at its last report; 0 if it is away */
-    bool keeps_up;          /* its last report lacked only events that were still on their way */
-    bool has_clock;         /* clock_ahead_ms is known */
-    int64_t clock_ahead_ms; /* its wall clock minus ours */
+    struct healings healings; /* none if it is away */
+    uint32_t failed_checks;   /* bits of enum check (health/checks.h); 0 if it is away */
+    uint32_t unheard;         /* bit i: it does not hear members[i], which is running */
+    uint32_t hears;           /* bit i: it heard members[i] at its last report; 0 if it is away */
+    bool keeps_up;            /* its last report lacked only events that were still on their way */
+    bool has_clock;           /* clock_ahead_ms is known */
+    int64_t clock_ahead_ms;   /* its wall clock minus ours */
 };
 
 #define SPAN_UNKNOWN UINT32_MAX
@@ -180,6 +182,7 @@ enum cluster_event_kind {
     CLUSTER_REMOVED,
     CLUSTER_DISK_FULL,
     CLUSTER_DISK_FREE,
+    CLUSTER_HEALING,
     CLUSTER_OTHER_HISTORY /* the node has another event under the same number */
 };
 
@@ -191,4 +194,6 @@ struct cluster_event { /* a line of "What happened" */
     uint64_t took_ms;         /* of an election: since the old leader fell silent; 0: unknown */
     struct failover failover; /* of an election, once its winner has reported it */
     char old_leader[NODE_NAME_MAX + 1]; /* the name of failover.old_leader; empty: unknown */
+    enum healing_cause cause;           /* of CLUSTER_HEALING */
+    enum healing_step step;             /* of CLUSTER_HEALING */
 };

@@ -47,6 +47,18 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} lacks {{ $value }} events and does not get nearer"}
+      - alert: LiveTeaHealing
+        expr: sum without (step) (livetea_healing{step!="done"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has not healed yet: see livetea status"}
+      - alert: LiveTeaHealed
+        # Fires for an hour. A disk that has lost data once may do so again.
+        expr: >-
+          livetea_healing{cause=~"empty|damaged|event",step="done"} == 1
+          unless min_over_time(livetea_healing[1h]) == 1
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has repaired its data: check its disk"}
       - alert: LiveTeaDiskFull
         expr: livetea_disk_full == 1 unless livetea_store_map_full == 1
         labels: {severity: critical}

@@ -2483,6 +2483,16 @@ components:
               problems: {type: array, items: *text, description: 'The checks that fail on its machine: see operations.md'}
               setting_warnings: {type: array, items: *text, description: Its doubtful settings. Private; empty otherwise}
               bot_warnings: {type: array, items: *text, description: The bots that it has refused. Private; empty otherwise}
+              healing:
+                type: array
+                description: What it has found wrong with its own data, and how far the repair is
+                items:
+                  type: object
+                  required: [cause, step, detail]
+                  properties:
+                    cause: {type: string, description: 'boot, move, copy, old, empty, damaged or event'}
+                    step: {type: string, description: 'waiting, delayed, repairing, stuck or done'}
+                    detail: {type: string, nullable: true, description: '*Private.* Sentences for an operator'}
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}
               other_cluster:
                 type: boolean
@@ -2538,6 +2548,8 @@ components:
               at: *time
               node: *text_or_null
               event: {type: string, example: elected}
+              cause: {type: string, description: 'Of `healing`, as in `members`'}
+              step: {type: string, description: 'Of `healing`, as in `members`'}
               term: *count
               took_ms: {type: integer, nullable: true, description: From the old leader's silence to the election}
               failover:

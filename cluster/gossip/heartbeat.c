@@ -117,6 +117,11 @@ void heartbeat_encode(struct buf *out, const struct heartbeat *mine, const struc
     wire_put_long_text(out, slice_from(mine->settings.values));
     wire_put_long_text(out, slice_from(mine->warnings.settings));
     wire_put_long_text(out, slice_from(mine->warnings.bots));
+    wire_put_u8(out, HEALING_CAUSES);
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        wire_put_u8(out, (uint8_t)mine->healings.of[cause].step);
+        wire_put_long_text(out, slice_from(mine->healings.of[cause].detail));
+    }
 }
 
 /* A time that no event could have counts as unknown, so that differences cannot overflow. */
@@ -130,6 +135,19 @@ static void take_lines(struct wire *wire, char out[WARNINGS_SIZE])
 {
     struct slice lines = wire_get_long_text(wire);
     if (text_valid(lines) && !text_has_controls(lines)) text_copy(out, WARNINGS_SIZE, lines);
+}
+
+/* Skips the causes and steps of later releases. */
+static void take_healings(struct wire *wire, struct healings *healings)
+{
+    for (size_t cause = 0, count = wire_get_u8(wire); cause < count; cause++) {
+        uint8_t step = wire_get_u8(wire);
+        struct slice detail = wire_get_long_text(wire);
+        if (cause >= HEALING_CAUSES || step >= HEALING_STEPS) continue;
+        struct healing *healing = &healings->of[cause];
+        healing->step = step;
+        if (wire_is_line(detail)) text_copy(healing->detail, sizeof healing->detail, detail);
+    }
 }
 
 /* The fields that release 0.3.0 does not send. */
@@ -204,6 +222,7 @@ int heartbeat_decode(struct neighbour *from, struct slice body, uint64_t now_ns)
     if (wire.rest.len > 0) {
         take_lines(&wire, heartbeat.warnings.settings);
         take_lines(&wire, heartbeat.warnings.bots);
+        take_healings(&wire, &heartbeat.healings);
     }
     if (wire.failed || !wire_is_line(version) || !wire_is_line(http)) return ERR_FORMAT;
     text_copy(heartbeat.version, sizeof heartbeat.version, version);

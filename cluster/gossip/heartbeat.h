@@ -21,6 +21,7 @@
  *          written ms u32, age ms u64 | failed checks u32
  *          | settings: problem text, values long text
  *          | warnings: settings long text, bots long text
+ *          | healings u8, then for each cause in order: step u8, detail long text
  *
  * Release 0.2.0 ends before the last backup, 0.3.0 after the end of the log, and 0.4.0 before the
  * warnings. New fields go to the end.
@@ -83,6 +84,7 @@ struct heartbeat { /* a node's status */
     uint32_t failed_checks;   /* bits of enum check (health/checks.h) */
     struct member_settings settings;
     struct member_warnings warnings;
+    struct healings healings;
 };
 
 struct neighbour { /* what we know of another node */
@@ -106,6 +108,7 @@ struct neighbour { /* what we know of another node */
     uint64_t asked_ms;         /* clock_ms of our last question about a rejected link; 0 = none */
     uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
     uint64_t differs_since_ms; /* clock_ms */
+    enum healing_step noted_steps[HEALING_CAUSES]; /* the last ones in "What happened" */
     struct marker_sync_peer markers;
     struct sight sight;      /* only node_problems.c changes it */
     bool is_bootstrap_heard; /* bootstrap_state is known */

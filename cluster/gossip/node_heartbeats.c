@@ -74,6 +74,7 @@ struct heartbeat node_own_heartbeat(const struct node *node)
                                   .failed_checks = node->own.failed_checks,
                                   .settings = node->own.settings,
                                   .warnings = node->own.warnings,
+                                  .healings = node->healings,
                                   .contact_ms = SPAN_UNKNOWN,
                                   .commit_p99_us = node->own.commit_p99_us,
                                   .pushes_sent = node->own.pushes_sent,
@@ -134,10 +135,22 @@ static void send_presence(struct node *node)
 
 /* ---- receiving ---- */
 
+static void note_healings(const struct node *node, struct neighbour *neighbour, bool is_first)
+{
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        enum healing_step step = neighbour->last.healings.of[cause].step;
+        bool is_old_news = is_first && step == HEALING_DONE;
+        if (step != neighbour->noted_steps[cause] && !is_old_news)
+            node_healing_event(node, neighbour->name, cause, step);
+        neighbour->noted_steps[cause] = step;
+    }
+}
+
 int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
 {
     struct neighbour *neighbour = heartbeats_find(&node->heartbeats, frame->peer);
     if (neighbour == NULL) return 0;
+    bool is_first = !neighbour->is_known;
     uint8_t before = neighbour->last.flags;
     struct failover known = neighbour->last.failover;
     int rv = heartbeat_decode(neighbour, frame->body, clock_ns());
@@ -154,6 +167,7 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
         log_info("node back", "peer=%s", neighbour->name);
         node_event(node, CLUSTER_BACK, neighbour->name, 0);
     }
+    note_healings(node, neighbour, is_first);
     if (is_other) {
         bool is_behind = (neighbour->last.flags & HEARTBEAT_CATCHING_UP) != 0;
         node_event(node, is_behind ? CLUSTER_CATCHING_UP : CLUSTER_CAUGHT_UP, neighbour->name, 0);

@@ -47,10 +47,14 @@ static bool are_linked(const struct cluster_status *cluster, size_t a, size_t b)
            (cluster->members[b].unheard & bit(a)) == 0;
 }
 
-/* A copy of a directory does not vote, but it follows a leader. */
+/* A copy of a directory does not vote, but it follows a leader. A node that waits to hear the
+ * others does neither. */
 static bool lacks_vote(const struct cluster_status *cluster, const struct member_status *member)
 {
-    return member->is_copy && cluster->leader[0] == '\0';
+    const struct healing *of = member->healings.of;
+    return (member->is_copy && cluster->leader[0] == '\0') ||
+           of[HEALING_BOOT].step == HEALING_WAITS || of[HEALING_MOVE].step == HEALING_WAITS ||
+           of[HEALING_OLD].step == HEALING_WAITS;
 }
 
 static bool can_help(const struct cluster_status *cluster, size_t i)
@@ -112,7 +116,8 @@ static bool has_warning(const struct cluster_status *cluster)
         const struct member_status *member = &cluster->members[i];
         if (member->is_disk_full || member->is_map_low || member->is_disk_slow ||
             member->has_rival || member->is_elsewhere || member->is_files_full ||
-            member->failed_checks != 0 || (member->files_lost > 0 && runs(member)))
+            member->failed_checks != 0 || is_healing(&member->healings) ||
+            (member->files_lost > 0 && runs(member)))
             return true;
     }
     return false;
@@ -192,6 +197,19 @@ static void add_no_room(struct causes *causes, const struct member_status *membe
         add(causes, "%s has reached store.map_size: raise it and restart the node.", member->name);
     else
         add(causes, "%s has a full disk.", member->name);
+}
+
+static void add_healings(struct causes *causes, const struct cluster_status *cluster,
+                         const struct member_status *member)
+{
+    struct healings healings = member->healings;
+    if (lacks_vote(cluster, member) && !is_healing(&healings)) /* 0.4.0 reports only is_copy */
+        healings.of[HEALING_COPY].step = HEALING_WAITS;
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        if (healing_is_open(&healings.of[cause]))
+            add(causes, "%s %s, and %s.", member->name, healing_causes[cause].words,
+                healing_steps[healings.of[cause].step].words);
+    }
 }
 
 /* Problems that do not keep a member from doing its part yet. */
@@ -305,18 +323,13 @@ void quorum_causes(char out[QUORUM_CAUSES_MAX], const struct cluster_status *clu
                 "directory.",
                 member->name);
     }
-    for (size_t i = 0; i < cluster->members_count; i++) {
-        const struct member_status *member = &cluster->members[i];
-        if (runs(member) && lacks_vote(cluster, member))
-            add(&causes,
-                "%s does not vote until it has heard all others: its directory is a copy. See its "
-                "log.",
-                member->name);
-    }
+    for (size_t i = 0; i < cluster->members_count; i++)
+        add_healings(&causes, cluster, &cluster->members[i]);
     add_unreached(&causes, cluster);
     for (size_t i = 0; i < cluster->members_count; i++) {
         const struct member_status *member = &cluster->members[i];
-        bool is_explained = member->is_disk_full || member->unheard != 0;
+        bool is_explained =
+            member->is_disk_full || member->unheard != 0 || is_healing(&member->healings);
         if (runs(member) && member->is_still && !is_explained)
             add(&causes, "%s stores nothing new.", member->name);
     }

@@ -86,6 +86,13 @@ static void add_node(struct writer *out, const struct metrics_input *input)
     for (enum check i = 0; i < CHECKS; i++)
         add_value(out, self != NULL && (self->failed_checks & CHECK_BIT(i)) != 0, "check=\"%s\"",
                   check_names[i]);
+    add_head(out, "livetea_healing", "gauge", "1 if this node's healing is at this step.");
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        for (enum healing_step step = HEALING_WAITS; step < HEALING_STEPS; step++)
+            add_value(out, self != NULL && self->healings.of[cause].step == step,
+                      "cause=\"%s\",step=\"%s\"", healing_causes[cause].name,
+                      healing_steps[step].name);
+    }
 }
 
 static bool has_second_cluster(const struct cluster_status *cluster)

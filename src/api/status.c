@@ -216,6 +216,26 @@ static void add_warnings(struct buf *out, const char *key, const struct status_v
     buf_add_char(out, ']');
 }
 
+static void add_healing_step(struct buf *out, enum healing_cause cause, enum healing_step step)
+{
+    json_add_text(out, "cause", slice_from(healing_causes[cause].name));
+    json_add_text(out, "step", slice_from(healing_steps[step].name));
+}
+
+static void add_healings(struct buf *out, const struct healings *healings,
+                         const struct status_view *view)
+{
+    json_open_array(out, "healing");
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        if (healings->of[cause].step == HEALING_NONE) continue;
+        json_open(out, NULL);
+        add_healing_step(out, cause, healings->of[cause].step);
+        add_private(out, "detail", view, healings->of[cause].detail);
+        buf_add_char(out, '}');
+    }
+    buf_add_char(out, ']');
+}
+
 static void add_member(struct buf *out, const struct cluster_status *cluster,
                        const struct member_status *member, const struct status_view *view)
 {
@@ -250,6 +270,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     buf_add_char(out, ']');
     add_warnings(out, "setting_warnings", view, member->warnings.settings);
     add_warnings(out, "bot_warnings", view, member->warnings.bots);
+    add_healings(out, &member->healings, view);
     if (member->has_clock)
         json_add_i64(out, "clock_ahead_ms", member->clock_ahead_ms);
     else
@@ -347,6 +368,7 @@ static void add_happened(struct buf *out, const struct report *report)
                                         [CLUSTER_REMOVED] = "removed",
                                         [CLUSTER_DISK_FULL] = "disk_full",
                                         [CLUSTER_DISK_FREE] = "disk_free",
+                                        [CLUSTER_HEALING] = "healing",
                                         [CLUSTER_OTHER_HISTORY] = "other_history"};
     json_open_array(out, "events");
     for (size_t i = report->happened_count; i > 0; i--) { /* oldest first */
@@ -355,6 +377,7 @@ static void add_happened(struct buf *out, const struct report *report)
         add_second(out, "at", event->at_ms);
         add_word_or_null(out, "node", event->node);
         json_add_text(out, "event", slice_from(words[event->kind]));
+        if (event->kind == CLUSTER_HEALING) add_healing_step(out, event->cause, event->step);
         if (event->kind == CLUSTER_ELECTED) {
             json_add_u64(out, "term", event->term);
             add_u64_or_null(out, "took_ms", event->took_ms != 0, event->took_ms);

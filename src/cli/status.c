@@ -174,6 +174,22 @@ static void add_warnings(struct buf *out, const struct json *members, const char
     }
 }
 
+static void add_healings(struct buf *out, const struct json *member)
+{
+    const struct json *healings = json_get(member, "healing");
+    for (size_t i = 0; i < json_count(healings); i++) {
+        const struct json *healing = json_at(healings, i);
+        struct slice detail = json_text(healing, "detail"); /* hidden from untrusted readers */
+        buf_add(out, slice_of("\nHealing of "));
+        text_add_plain(out, json_text(member, "name"));
+        buf_add(out, slice_of(" ("));
+        text_add_plain(out, json_text(healing, "step"));
+        buf_add(out, slice_of("): "));
+        text_add_plain(out, detail.len > 0 ? detail : json_text(healing, "cause"));
+        buf_add_char(out, '\n');
+    }
+}
+
 static void print_status(struct buf *out, const struct json *status)
 {
     const struct json *cluster = json_get(status, "cluster");
@@ -181,6 +197,8 @@ static void print_status(struct buf *out, const struct json *status)
     text_add_plain(out, json_text(cluster, "sentence"));
     buf_add(out, slice_of("\n\n"));
     table_print(out, columns, status, "members");
+    for (size_t i = 0; i < json_count(members); i++)
+        add_healings(out, json_at(members, i));
     add_upgrade(out, status);
     if (diagnosis_is_hidden(status)) buf_add(out, slice_of("\n" DIAGNOSIS_HIDDEN "\n"));
     if (json_flag(json_get(status, "node"), "old_secret"))

@@ -165,8 +165,13 @@ void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *c
 {
     size_t all = cluster->voters, up = cluster->voters_up;
     bool is_alone = all == 1 && cluster->members_count == 1;
+    const struct member_status *self = cluster_self(cluster);
     out[0] = '\0';
-    if (cluster->is_joining) {
+    if ((cluster->is_joining || cluster->is_forming || all == 0) && self != NULL &&
+        is_healing(&self->healings)) {
+        add(out, "This node does not take part in the cluster at the moment.");
+        add_causes(out, cluster);
+    } else if (cluster->is_joining) {
         const char *note = is_trusted ? cluster->joining_note : "";
         add(out, "This node is not a member of the cluster yet%s%s", note[0] ? ": " : ".", note);
     } else if (cluster->is_forming) {

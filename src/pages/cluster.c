@@ -39,7 +39,7 @@ enum { FIGURES_MAX = 3 MEMBER_FIGURES(COUNT_FIGURE) }; /* and vote, links, round
 #undef COUNT_FIGURE
 
 struct cluster_node {
-    struct slice name, address, role, classes, dot, heading;
+    struct slice name, address, role, classes, dot, heading, healing;
     struct cluster_figure *figures;
     size_t figures_count;
     int x, y; /* in the drawing */
@@ -178,7 +178,7 @@ static struct slice dot_of(const struct member_status *node)
     if (node->state == MEMBER_AWAY) return slice_of("dot down");
     bool is_troubled = node->state == MEMBER_CATCHING_UP || node->is_disk_full ||
                        node->is_map_low || node->is_disk_slow || node->has_rival ||
-                       is_unreached(node);
+                       is_unreached(node) || is_healing(&node->healings);
     return is_troubled ? slice_of("dot warn") : slice_of("dot");
 }
 
@@ -210,6 +210,16 @@ static void add_heard(struct buf *out, const struct overview *overview, uint32_t
     }
 }
 
+static void add_healings(struct buf *out, const struct healings *healings)
+{
+    for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++) {
+        const struct healing *healing = &healings->of[cause];
+        if (healing->step != HEALING_NONE)
+            buf_printf(out, "It %s, and %s. %s\n", healing_causes[cause].words,
+                       healing_steps[healing->step].words, healing->detail);
+    }
+}
+
 static void make_node(struct cluster_shared *shared, struct cluster_node *card,
                       const struct member_status *node, struct buf *scratch)
 {
@@ -224,6 +234,8 @@ static void make_node(struct cluster_shared *shared, struct cluster_node *card,
                                                 : slice_of("card"),
         .figures = arena_take(&shared->sidebar.arena, FIGURES_MAX * sizeof *card->figures)};
     card->heading = text_of(shared, "n-%s", node->name);
+    add_healings(scratch, &node->healings);
+    card->healing = arena_move(&shared->sidebar.arena, scratch);
     if (!is_away) add_heard(scratch, shared->sidebar.overview, node->hears);
     add_figure(shared, card, "Hears", scratch);
     buf_add(scratch, slice_from(node->voted_for));

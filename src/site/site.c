@@ -295,7 +295,9 @@ bool site_is_closed(struct request_context *ctx, const struct http_request *requ
         when_add_count(&error_message, overview->goal);
         buf_add(&error_message, slice_of(" messages."));
     } else if (overview->door == OVERVIEW_JOINING) {
-        buf_add(&error_message, slice_of("This node is not a member of the cluster yet."));
+        buf_add(&error_message,
+                slice_from(overview->has_causes ? overview->summary
+                                                : "This node is not a member of the cluster yet."));
     }
     bool closed = error_message.len > 0;
     if (closed)

@@ -253,3 +253,28 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: tea, instance: a, check: https}
             exp_annotations: {summary: The check https fails on a}
+
+  - name: a node heals slowly
+    interval: 1m
+    input_series:
+      - series: 'livetea_healing{job="tea", instance="a", cause="empty", step="waiting"}'
+        values: '1x3 0x80'
+      - series: 'livetea_healing{job="tea", instance="a", cause="empty", step="repairing"}'
+        values: '0x3 1x3 0x76'
+      - series: 'livetea_healing{job="tea", instance="a", cause="empty", step="done"}'
+        values: '0x7 1x76'
+    alert_rule_test:
+      - {alertname: LiveTeaHealing, eval_time: 4m, exp_alerts: []}
+      - alertname: LiveTeaHealing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, instance: a, cause: empty}
+            exp_annotations: {summary: 'a has not healed yet: see livetea status'}
+      - {alertname: LiveTeaHealing, eval_time: 9m, exp_alerts: []}
+      - {alertname: LiveTeaHealed, eval_time: 6m, exp_alerts: []}
+      - alertname: LiveTeaHealed
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, instance: a, cause: empty, step: done}
+            exp_annotations: {summary: 'a has repaired its data: check its disk'}
+      - {alertname: LiveTeaHealed, eval_time: 70m, exp_alerts: []}

@@ -175,6 +175,10 @@ static void a_node_that_is_not_a_member_says_only_that(void **state)
     assert_int_equal(strlen(summary), 45 + 1 + 199);
     health_summary(summary, &cluster, false);
     assert_string_equal(summary, "This node is not a member of the cluster yet.");
+    cluster.members[0].is_self = true;
+    cluster.members[0].healings.of[HEALING_EMPTY].step = HEALING_WAITS;
+    health_summary(summary, &cluster, false);
+    assert_non_null(strstr(summary, "tea-1 lost its data, and is waiting for other nodes."));
 }
 
 /* ---- the overview ---- */
@@ -227,9 +231,12 @@ static void addresses_of_the_cluster_can_be_hidden(void **state)
     (void)state;
     members("Lff");
     snprintf(cluster.members[1].address, sizeof cluster.members[1].address, "10.0.0.12:7000");
+    cluster.members[1].healings.of[HEALING_DAMAGED] = (struct healing){HEALING_STUCK, "/srv/tea"};
+    assert_string_equal(make()->nodes[1].healings.of[HEALING_DAMAGED].detail, "/srv/tea");
     assert_string_equal(make()->nodes[1].address, "10.0.0.12:7000");
     hides_addresses = true;
     assert_string_equal(make()->nodes[1].address, "");
+    assert_string_equal(make()->nodes[1].healings.of[HEALING_DAMAGED].detail, "");
     hides_addresses = false;
 }
 

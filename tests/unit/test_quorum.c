@@ -68,12 +68,9 @@ static void any_number_of_nodes_may_fail_that_really_may(void **state)
         {"vo", false, 0,
          "tea-2 has another history: remove it, and add it again with an empty directory."},
         /* a copy of a directory */
-        {"vka", false, 0,
-         "tea-2 does not vote until it has heard all others: its directory is a copy. See its "
-         "log."},
+        {"vka", false, 0, "tea-2 started from a copied directory, and is waiting for other nodes."},
         {"vvvka", true, 0,
-         "tea-4 does not vote until it has heard all others: its directory is a copy. See its "
-         "log."},
+         "tea-4 started from a copied directory, and is waiting for other nodes."},
         /* full disks */
         {"f", false, 0, "tea-1 has a full disk."},
         {"vf", false, 0, "tea-2 has a full disk."},
@@ -154,12 +151,36 @@ static void a_copy_of_a_directory_helps_a_leader(void **state)
     assert_string_equal(causes, "");
 }
 
+static void a_healing_is_a_warning_until_it_is_done(void **state)
+{
+    char causes[QUORUM_CAUSES_MAX];
+    (void)state;
+    for (enum healing_step step = HEALING_WAITS; step < HEALING_STEPS; step++) {
+        situation("vvv");
+        cluster.members[1].healings.of[HEALING_EVENT].step = step;
+        quorum_causes(causes, &cluster);
+        assert_int_equal(quorum_of(&cluster).has_warning, step != HEALING_DONE);
+        assert_int_equal(strstr(causes, "tea-2 found unreadable") != NULL, step != HEALING_DONE);
+        assert_int_equal(quorum_of(&cluster).may_fail, 1);
+    }
+}
+
+static void a_node_that_waits_after_a_boot_makes_no_quorum(void **state)
+{
+    (void)state;
+    situation("vva");
+    cluster.members[1].healings.of[HEALING_BOOT].step = HEALING_WAITS;
+    assert_false(quorum_of(&cluster).goes_on);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_number_of_nodes_may_fail_that_really_may),
         cmocka_unit_test(a_node_that_only_others_hear_counts_where_it_can_help),
         cmocka_unit_test(a_copy_of_a_directory_helps_a_leader),
+        cmocka_unit_test(a_healing_is_a_warning_until_it_is_done),
+        cmocka_unit_test(a_node_that_waits_after_a_boot_makes_no_quorum),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

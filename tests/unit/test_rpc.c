@@ -794,6 +794,7 @@ static void a_beat_says_what_it_was_given(void **state)
                              .log_end = {.term = 3, .index = 12},
                              .commit_index = 10,
                              .contact_ms = 30,
+                             .healings.of[HEALING_OLD] = {HEALING_WAITS, "tea-3"},
                              .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
@@ -823,8 +824,11 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.log_end.term == 3 && there->last.log_end.index == 12);
     assert_true(there->last.commit_index == 10 && there->last.contact_ms == 30);
     assert_true(there->last.failover.written_ms == 64 && there->last.failover.age_ms == 9);
+    assert_int_equal(there->last.healings.of[HEALING_OLD].step, HEALING_WAITS);
+    assert_string_equal(there->last.healings.of[HEALING_OLD].detail, "tea-3");
     /* The lengths in earlier releases. */
-    size_t by_0_4 = buf.len - 4, by_0_3 = by_0_4 - 76, by_0_2 = by_0_3 - 81;
+    size_t by_0_4 = buf.len - 4 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")), by_0_3 = by_0_4 - 76,
+           by_0_2 = by_0_3 - 81;
     for (size_t len = buf.len - 1; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
                          len == by_0_2 || len == by_0_3 || len == by_0_4 ? 0 : ERR_FORMAT);

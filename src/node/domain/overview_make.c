@@ -89,6 +89,9 @@ static void fill_event(struct overview_event *out, const struct cluster_event *e
     memcpy(out->node, event->node, sizeof out->node);
     if (event->kind == CLUSTER_LOST_LEADER && strcmp(event->node, self) == 0) {
         buf_add(&summary, slice_of("No longer leads"));
+    } else if (event->kind == CLUSTER_HEALING) {
+        buf_printf(&summary, "It %s, and %s", healing_causes[event->cause].words,
+                   healing_steps[event->step].words);
     } else if (event->kind != CLUSTER_ELECTED) {
         buf_add(&summary, slice_from(event_summaries[event->kind]));
     } else if (event->failover.term == 0) { /* the election may be long ago */
@@ -203,8 +206,11 @@ struct shared *overview_make(const struct overview_input *input)
                       input->chat->accounts);
     overview->nodes_count = cluster->members_count;
     memcpy(overview->nodes, cluster->members, cluster->members_count * sizeof *overview->nodes);
-    for (size_t i = 0; input->hides_addresses && i < overview->nodes_count; i++)
+    for (size_t i = 0; input->hides_addresses && i < overview->nodes_count; i++) {
         overview->nodes[i].address[0] = '\0';
+        for (enum healing_cause cause = 0; cause < HEALING_CAUSES; cause++)
+            overview->nodes[i].healings.of[cause].detail[0] = '\0';
+    }
     for (size_t i = 0; i < input->events_count && i < CLUSTER_EVENTS_MAX; i++)
         fill_event(&overview->events[overview->events_count++], &input->events[i], input->self);
     fill_people(overview, input, room_max, people);
