@@ -38,7 +38,7 @@ static bool has_passed(void *owner, uint64_t mark)
 /* Sends and applies what has gathered. */
 static void end_turn(struct node *node)
 {
-    if (!node->raft_is_open || node->phase == NODE_CLOSING) return;
+    if (!node->raft_is_open || node->phase == NODE_CLOSING || node->is_silent) return;
     uint64_t now_ms = clock_ms();
     bool has_leader = can_follow(node);
     node_failover_step(node);
@@ -96,7 +96,8 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
     struct node *node = owner;
     const struct node_handler *handler = &node->options.handler;
     /* The port closes last. */
-    if (node->phase == NODE_CLOSING || (kind == LINK_FILES && handler->on_file_link == NULL)) {
+    if (node->phase == NODE_CLOSING || node->is_silent ||
+        (kind == LINK_FILES && handler->on_file_link == NULL)) {
         link_close(link);
         return;
     }
@@ -124,7 +125,7 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
 int node_on_frame(void *owner, const struct rpc_frame *frame)
 {
     struct node *node = owner;
-    if (node->phase == NODE_CLOSING) return 0;
+    if (node->phase == NODE_CLOSING || node->is_silent) return 0;
     switch (frame->type) {
     case RPC_BOOTSTRAP: return node_on_bootstrap(node, frame);
     case RPC_HEARTBEAT: return node_on_heartbeat(node, frame);
@@ -152,7 +153,7 @@ static ssize_t on_bytes(void *owner, uint64_t from, const char *self, struct sli
 static void on_peer_link(void *owner, uint64_t peer)
 {
     struct node *node = owner;
-    if (node->phase == NODE_CLOSING) return;
+    if (node->phase == NODE_CLOSING || node->is_silent) return;
     if (!node_reaches(node, peer)) {
         node_requests_link_lost(node, peer);
         return;
@@ -209,6 +210,12 @@ static void tick_running(struct node *node, uint64_t now_ms)
 
 static void close_parts(struct node *node);
 
+static void close_raft(struct node *node)
+{
+    node_enter(node, NODE_CLOSING);
+    node_raft_close(node, close_parts);
+}
+
 static void maybe_handed_over(struct node *node, uint64_t now_ms)
 {
     /* raft reports the end of the handover when it gives up, or hears the new leader. If all nodes
@@ -222,8 +229,7 @@ static void maybe_handed_over(struct node *node, uint64_t now_ms)
         return;
     bool is_over = now_ms - since_ms >= HAND_OVER_MS;
     if (!is_over && forward_waiting(node->forward) > 0) return;
-    node_enter(node, NODE_CLOSING);
-    node_raft_close(node, close_parts);
+    close_raft(node);
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -233,6 +239,11 @@ static void on_tick(uv_timer_t *timer)
     if (now_ms - node->ticked_ms > PAUSE_MS) node->trust_ms = now_ms + HEARTBEAT_AWAY_MS;
     node->ticked_ms = now_ms;
     if (node->phase == NODE_CLOSING) return;
+    if (!node->is_silent) node_rejoin_tick(node, node_join_note(node), now_ms);
+    if (node->is_silent) {
+        if (node->phase == NODE_HANDING_OVER) close_raft(node);
+        return;
+    }
     node_asking_tick(node, now_ms);
     if (node->phase == NODE_JOINING || node->phase == NODE_FORMING) {
         tick_outside(node, now_ms);
@@ -419,7 +430,7 @@ void node_stop(struct node *node, void (*on_stopped)(void *owner), void *owner)
         return;
     }
     node_enter(node, NODE_HANDING_OVER);
-    node_hand_over_last(node); /* on_tick does the rest */
+    if (!node->is_silent) node_hand_over_last(node); /* on_tick does the rest */
 }
 
 void node_lag(struct node *node, size_t bytes)

@@ -60,6 +60,9 @@ struct node_handler {
     /* This node was removed from the cluster, and its directory is marked. Stop in good order, so
      * that its browsers move to other nodes. */
     void (*on_removed)(void *owner);
+    /* The node has fallen silent to heal. Stop it, close its store and its directory, and start it
+     * again. Do that after this call, which may come before node_start returns. */
+    void (*on_restart)(void *owner);
     /* A member has opened a link for files (files/files.h). Takes the link. May be NULL. */
     void (*on_file_link)(void *owner, uint64_t id, struct link *link);
 };

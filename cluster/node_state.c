@@ -42,6 +42,13 @@ void node_fatal_data(const struct node *node, const char *format, ...)
     node->options.handler.on_fatal(node->options.handler.owner, 3, text);
 }
 
+void node_restart(struct node *node)
+{
+    if (node->is_silent) return;
+    node->is_silent = true;
+    node->options.handler.on_restart(node->options.handler.owner);
+}
+
 void node_changed(const struct node *node)
 {
     node->options.handler.on_change(node->options.handler.owner);

@@ -4,8 +4,8 @@
  * file's functions. Each file calls only files after it in this list:
  *
  *   node, status, node_raft, node_admit, node_change_request, node_change, node_join,
- *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap, node_disk,
- *   node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
+ *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap,
+ *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
  *   node_bots, node_raft_io, node_files, node_healing, node_state
  *
  * A node goes through these phases:
@@ -36,6 +36,7 @@
 #include "cluster/members/node_bootstrap.h"
 #include "cluster/members/node_change_request.h"
 #include "cluster/members/node_members.h"
+#include "cluster/members/node_rejoin.h"
 #include "cluster/members/node_rollback.h"
 #include "cluster/net/rpc.h"
 #include "cluster/node.h"
@@ -74,10 +75,12 @@ struct node {
      * earlier run of this node match none. */
     uint64_t before_ids;
     enum node_phase phase; /* node_enter changes it */
+    bool is_silent;        /* after node_restart */
 
     struct founding founding;                   /* node_bootstrap.c */
     struct asking *asking;                      /* node_join.c */
     struct admissions *admissions;              /* node_admit.c */
+    struct rejoining rejoining;                 /* node_rejoin.c */
     struct members members;                     /* node_members.c */
     struct changes *changes;                    /* node_change.c */
     struct change_requests requests;            /* node_change_request.c */
@@ -142,6 +145,9 @@ __attribute__((format(printf, 3, 4))) void node_fatal(const struct node *node, i
                                                       const char *format, ...);
 __attribute__((format(printf, 2, 3))) void node_fatal_data(const struct node *node,
                                                            const char *format, ...);
+
+/* The node takes no more part in its cluster, and asks its owner to start it again. */
+void node_restart(struct node *node);
 
 /* Call the handler's functions. */
 void node_changed(const struct node *node);

@@ -68,7 +68,7 @@ static void on_file(void *owner, const struct stored_file *file)
 {
     struct pass *pass = owner;
     pass->count++;
-    if (is_needed(pass, file))
+    if (pass->files->view.is_rejoining || is_needed(pass, file))
         pass->bytes += file->ref.size;
     else
         file_store_remove(&pass->files->disk, &file->ref);

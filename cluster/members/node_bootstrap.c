@@ -195,6 +195,8 @@ static int check_history(const struct node *node, struct errmsg *errmsg)
 int node_take_identity(struct node *node, struct errmsg *errmsg)
 {
     struct data_dir *dir = node->options.dir;
+    node->id = dir->raft_id;
+    if (node_former_life(node) != NULL) return 0;
     int rv = take_part(node, errmsg);
     if (rv == 0) rv = check_history(node, errmsg);
     bool is_planned = dir->state == DATA_DIR_FORMING || dir->state == DATA_DIR_JOINING;
@@ -289,6 +291,7 @@ static void mark_forming(struct node *node)
 
 void node_bootstrap_too_late(const struct node *node, const char *formed)
 {
+    if (node->options.may_heal) return; /* a member's response begins that: node_rejoin.h */
     node_fatal_data(
         node,
         "%s is a member of a cluster that has formed already, but %s is empty. A member "

@@ -52,7 +52,8 @@ static bool on_retry(void *owner, const char *file)
 
 static bool may_receive(void *owner, const struct raft_message *message)
 {
-    return !node_is_superseded(owner) && node_may_receive(owner, message);
+    const struct node *node = owner;
+    return !node->is_silent && !node_is_superseded(node) && node_may_receive(owner, message);
 }
 
 static void stop_leading(struct node *node)
@@ -162,11 +163,14 @@ static void on_bots(void *owner)
 
 /* ---- opening ---- */
 
-static void raft_fatal(const struct node *node, const char *what, int rv)
+/* Returns only if the node heals. */
+static void raft_failed(struct node *node, const char *what, int rv)
 {
     const char *reason = node->io.errmsg[0] != '\0' ? node->io.errmsg : raft_strerror(rv);
-    if (rv == RAFT_CORRUPT || rv == RAFT_MALFORMED) node_fatal_data(node, "%s: %s", what, reason);
-    node_fatal(node, 1, "%s: %s", what, reason);
+    if (rv == RAFT_CORRUPT || rv == RAFT_MALFORMED)
+        node_damaged(node, "%s: %s", what, reason);
+    else
+        node_fatal(node, 1, "%s: %s", what, reason);
 }
 
 static void bootstrap(struct node *node)
@@ -180,12 +184,12 @@ static void bootstrap(struct node *node)
         bool is_self = strcmp(founder->name, node->options.name) == 0;
         uint64_t id = is_self ? node->id : peer_id(founder->name);
         int rv = raft_configuration_add(&configuration, id, address, RAFT_VOTER);
-        if (rv != 0) raft_fatal(node, "the first list of members", rv);
+        if (rv != 0) raft_failed(node, "the first list of members", rv);
     }
     /* RAFT_CANTBOOTSTRAP: an earlier start did this, but ended before it marked the directory. */
     int rv = raft_bootstrap(&node->raft, &configuration);
     raft_configuration_close(&configuration);
-    if (rv != 0 && rv != RAFT_CANTBOOTSTRAP) raft_fatal(node, "the raft log cannot be begun", rv);
+    if (rv != 0 && rv != RAFT_CANTBOOTSTRAP) raft_failed(node, "the raft log cannot be begun", rv);
 
     struct errmsg errmsg;
     if (data_dir_mark(node->options.dir, DATA_DIR_FORMED, &errmsg) != 0) {
@@ -234,7 +238,8 @@ static void give_back_aligned(void *owner, size_t alignment, void *at)
     mem_free(at);
 }
 
-static void open_raft(struct node *node, const char *path)
+/* Returns false if raft's metadata is damaged. */
+static bool open_raft(struct node *node, const char *path)
 {
     static struct raft_heap heap = {.malloc = take,
                                     .calloc = take_zeroed,
@@ -264,12 +269,16 @@ static void open_raft(struct node *node, const char *path)
     struct event last;
     if (node_event_at(node, node->options.meta.number, &last) == 0) fsm_expect(&node->fsm, &last);
     int rv = node_raft_io_init(node, path);
-    if (rv != 0) raft_fatal(node, path, rv);
+    if (rv != 0) raft_failed(node, path, rv);
     raft_uv_set_tracer(&node->io, NULL); /* the default one writes to standard error */
     raft_uv_set_auto_recovery(&node->io, false);
     raft_uv_set_disk_retry(&node->io, DISK_RETRY_MS);
     rv = raft_init(&node->raft, &node->io, &node->fsm.raft_fsm, node->id, node->self);
-    if (rv != 0) raft_fatal(node, path, rv);
+    if (rv != 0) {
+        raft_failed(node, path, rv);
+        raft_uv_close(&node->io);
+        return false;
+    }
     /* libraft seeds its timeouts from clocks. Nodes with the same seed split vote after vote. */
     unsigned seed;
     if (uv_random(NULL, NULL, &seed, sizeof seed, 0, NULL) == 0) raft_seed(&node->raft, seed);
@@ -283,6 +292,7 @@ static void open_raft(struct node *node, const char *path)
     guard_install(&node->guard, &node->raft, &guard_handler);
     raft_uv_set_tracer(&node->io, &node->guard.tracer);
     guard_durable(&node->guard, node->options.meta.number);
+    return true;
 }
 
 /* A node that lost entries it had acknowledged must not vote, because the cluster may then lose
@@ -300,20 +310,13 @@ static void check_log(struct node *node)
     }
     if ((last > 0 || may_be_empty) && last >= mark) return;
     if (last < mark) {
-        node_fatal_data(
-            node,
-            "the raft log in %s/raft ends at entry %" PRIu64
-            ", but it had acknowledged entry %" PRIu64
-            ". With entries missing, this node must not vote. If the complete directory still "
-            "exists, put it back. Otherwise replace this node",
-            dir->path, last, mark);
+        node_damaged(node,
+                     "the raft log in %s/raft ends at entry %" PRIu64
+                     ", but it had acknowledged entry %" PRIu64,
+                     dir->path, last, mark);
     } else {
-        node_fatal_data(
-            node,
-            "the raft log in %s/raft is empty, but this node was a member before. With its "
-            "votes forgotten, it must not vote. If the complete directory still exists, put "
-            "it back. Otherwise replace this node",
-            dir->path);
+        node_damaged(node, "the raft log in %s/raft is empty, but this node was a member before",
+                     dir->path);
     }
 }
 
@@ -335,13 +338,14 @@ static void check_history(const struct node *node)
 }
 
 /* raft reports a truncated file as a disk error. A full scan finds out what is wrong. */
-static void cannot_start(const struct node *node, const char *path, int rv)
+static void cannot_start(struct node *node, const char *path, int rv)
 {
     struct log_check_found found;
     struct errmsg errmsg;
     if (log_check_raft_dir(&found, path, LOG_CHECK_ALL, &errmsg) == ERR_DATA)
-        node_fatal_data(node, "%s", errmsg.text);
-    raft_fatal(node, "raft cannot start", rv);
+        node_damaged(node, "%s", errmsg.text);
+    else
+        raft_failed(node, "raft cannot start", rv);
 }
 
 void node_raft_start(struct node *node, bool must_bootstrap)
@@ -358,17 +362,21 @@ void node_raft_start(struct node *node, bool must_bootstrap)
     int rv =
         must_bootstrap ? log_check_forget_beginning(path, &errmsg) : log_check_clear(path, &errmsg);
     if (rv == 0) rv = log_check_raft_dir(&found, path, LOG_CHECK_START, &errmsg);
-    if (rv == ERR_DATA) node_fatal_data(node, "%s", errmsg.text);
-    if (rv != 0) node_fatal(node, 1, "%s", errmsg.text);
+    if (rv != 0 && rv != ERR_DATA) node_fatal(node, 1, "%s", errmsg.text);
+    if (rv == ERR_DATA) node_damaged(node, "%s", errmsg.text);
+    if (node->is_silent || !open_raft(node, path)) {
+        if (node->phase == NODE_STARTING) node_enter(node, NODE_JOINING);
+        return;
+    }
     node_enter(node, NODE_RUNNING);
     node->raft_is_open = true;
     heartbeats_begin(&node->heartbeats, clock_ms());
     node_history_start(node);
-    open_raft(node, path);
     if (must_bootstrap) bootstrap(node);
     rv = raft_start(&node->raft);
     if (rv != 0) cannot_start(node, path, rv);
-    check_log(node);
+    if (rv == 0) check_log(node);
+    if (node->is_silent) return;
     check_history(node);
     node_wipe_start(node);
     node_sync_members(node, clock_ms());

@@ -67,7 +67,8 @@ static int send_message(struct raft_io *io, struct raft_io_send *request,
     struct slice parts[RAFT_CODEC_PARTS_MAX];
     buf_reset(&node->messages.head);
     size_t count = raft_codec_encode(&node->messages.head, parts, message);
-    int rv = mesh_send(node->raft_links, message->server_id, parts, count);
+    int rv = node->is_silent ? ERR_CLOSED
+                             : mesh_send(node->raft_links, message->server_id, parts, count);
     on_sent(request, rv == 0 ? 0 : RAFT_NOCONNECTION);
     return 0;
 }

@@ -20,6 +20,9 @@
  *     STOP  -> files     joined; the push thread, too
  *     STOP  -> store     commits the rest, reports to the domain thread; joined
  *     STOP  -> domain    joined
+ *
+ * Restart: a node that heals (MSG_RESTART) stops in the same order, closes its data, and starts
+ * again. The secret, the nonces and the time zones stay.
  */
 #include "app/serve.h"
 
@@ -56,7 +59,7 @@
 #include "store/read_all.h"
 #include "webhooks/delivery.h"
 
-enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, POLL_MS = 10 };
+enum { HAND_OVER_MS = 100, DRAIN_BY_SIGNAL_MS = 3000, DRAIN_TO_RESTART_MS = 500, POLL_MS = 10 };
 
 enum phase { OPENING, RUNNING, HANDING_OVER, DRAINING, STOPPING };
 
@@ -99,6 +102,9 @@ struct server {
     uint64_t draining_at_ms; /* leadership is handed over before this */
     uint64_t stop_at_ms;     /* browsers still connected then are disconnected */
     bool was_signalled;
+    bool must_end;          /* otherwise the node starts again once it has stopped */
+    atomic_bool is_damaged; /* the thread that sets it writes `damage` */
+    struct errmsg damage;
 };
 
 /* ---- shared settings ---- */
@@ -239,7 +245,7 @@ static void on_stop_signal(uv_signal_t *handle, int number)
         log_warn("stopping at once", "signal=%d", number);
         _exit(0);
     }
-    server->was_signalled = true;
+    server->was_signalled = server->must_end = true;
     log_info("stopping", "signal=%d", number);
     stop_within(server, DRAIN_BY_SIGNAL_MS);
 }
@@ -251,7 +257,10 @@ static void on_msg(void *owner, struct msg *msg)
         const struct drain_msg *drain = (const struct drain_msg *)msg;
         log_info("stopping", "reason=\"%s\" timeout_ms=%u", drain->reason,
                  (unsigned)drain->timeout_ms);
+        server->must_end = true;
         stop_within(server, drain->timeout_ms);
+    } else if (msg->kind == MSG_RESTART) {
+        stop_within(server, DRAIN_TO_RESTART_MS);
     } else if (server->phase == RUNNING) {
         assert(msg->kind == MSG_SHARED);
         follow_shared(server);
@@ -307,7 +316,7 @@ static void on_usr1(uv_signal_t *handle, int number)
     (void)number;
     if (server->phase == OPENING)
         log_info("opening data", "data=%s", server->config->node.data_dir);
-    else
+    else if (server->phase != STOPPING)
         mailbox_signal(domain_thread_mailbox(server->domain), MSG_LOG_STATUS);
 }
 
@@ -369,6 +378,12 @@ static void stop_all(struct server *server)
     store_thread_join(server->store);
     mailbox_signal(domain_thread_mailbox(server->domain), MSG_STOP);
     domain_thread_join(server->domain);
+    uv_timer_stop(&server->timer);
+    while (uv_sem_trywait(&server->drained) == 0)
+        continue;
+    server->drained_count = 0;
+    /* A request to end may have arrived meanwhile. */
+    if (!server->must_end) uv_run(&server->loop, UV_RUN_NOWAIT);
 }
 
 /* ---- starting ---- */
@@ -416,14 +431,22 @@ static _Noreturn void end_damaged(struct server *server, const char *error_messa
     fatal(3, "data not usable", text);
 }
 
-/* Any thread. */
+/* Returns only if the node can heal. Any thread. */
+static void note_damage(struct server *server, const char *error_message)
+{
+    if (!server->dir.rejoin.is_possible) end_damaged(server, error_message);
+    if (atomic_exchange(&server->is_damaged, true)) return;
+    errmsg_set(&server->damage, "%s", error_message);
+    mailbox_signal(&server->mailbox, MSG_RESTART);
+}
+
 static void on_damage(void *owner, const char *what)
 {
     struct server *server = owner;
     char error_message[512];
     snprintf(error_message, sizeof error_message, "the history in %s is damaged: %s",
              server->dir.path, what);
-    end_damaged(server, error_message);
+    note_damage(server, error_message);
 }
 
 static int open_history(struct server *server, struct errmsg *errmsg)
@@ -436,7 +459,7 @@ static int open_history(struct server *server, struct errmsg *errmsg)
                                           .damage_owner = server};
     int rv = event_store_open(&server->event_store, &options, errmsg);
     if (rv == 0) rv = rebuild(server->event_store, errmsg);
-    if (rv == ERR_DATA) end_damaged(server, errmsg->text);
+    if (rv == ERR_DATA) note_damage(server, errmsg->text);
     return rv;
 }
 
@@ -444,15 +467,19 @@ static int open_data(struct server *server, struct errmsg *errmsg)
 {
     const struct config *config = server->config;
     bool joins = config->cluster.join[0] != '\0';
+    struct rejoin_options options = {.path = config->node.data_dir,
+                                     .node = config->node.name,
+                                     .may_heal = config->cluster.heal,
+                                     .has_others = joins || config->cluster.peers_count > 1};
     int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
-    if (rv == 0) rv = data_dir_open(&server->dir, config->node.data_dir, config->node.name, errmsg);
+    if (rv == 0) rv = rejoin_open(&server->dir, &options, errmsg);
     if (rv == ERR_FORMAT) end_damaged(server, errmsg->text);
-    if (rv == 0) rv = data_dir_check_user(&server->dir, errmsg);
     if (rv != 0) return rv;
 
     bool is_alone = config->cluster.peers_count == 0 && !joins;
-    rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
-                  : secret_read(&server->secret, config->node.secret_file, errmsg);
+    if (server->secret.count == 0)
+        rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
+                      : secret_read(&server->secret, config->node.secret_file, errmsg);
     if (rv != 0) return rv == ERR_FULL ? rv : ERR_CONFIG;
 
     rv = open_history(server, errmsg);
@@ -520,7 +547,7 @@ static int start_threads(struct server *server, struct errmsg *errmsg)
                                            .welcome = buf_slice(&server->generation->welcome),
                                            .main = &server->mailbox};
     int rv = domain_thread_start(&server->domain, &domain, errmsg);
-    if (rv == ERR_DATA) end_damaged(server, errmsg->text);
+    if (rv == ERR_DATA) note_damage(server, errmsg->text);
     if (rv != 0) return rv;
     struct mailbox *domain_box = domain_thread_mailbox(server->domain);
 
@@ -588,18 +615,17 @@ static void on_opened(uv_work_t *work, int status)
     uv_stop(&server->loop);
 }
 
-/* Signals are handled from the beginning, because anybody who gets a response may send one. Those
- * that arrive while the threads start are handled in the loop afterwards. */
+/* Signals that arrive while the threads start are handled in the loop afterwards. */
 static int start(struct server *server)
 {
-    watch_signal(server, &server->term, on_stop_signal, SIGTERM);
-    watch_signal(server, &server->interrupt, on_stop_signal, SIGINT);
-    watch_signal(server, &server->hangup, on_hangup, SIGHUP);
-    watch_signal(server, &server->usr1, on_usr1, SIGUSR1);
+    bool is_first = server->opening.data == NULL;
+    server->phase = OPENING;
+    server->domain = NULL;
     server->opening.data = server;
     uv_queue_work(&server->loop, &server->opening, on_pool, on_opened);
-    load_zones(server); /* meanwhile */
+    if (is_first) load_zones(server); /* meanwhile */
     uv_run(&server->loop, UV_RUN_DEFAULT);
+    if (server->is_damaged) return ERR_DATA;
     if (server->open_rv != 0) return server->open_rv;
     if (add_generation(server, &server->errmsg) != 0) return ERR_CONFIG;
     server->config = &server->generation->config;
@@ -623,6 +649,32 @@ static void notify_systemd(void)
     if (fd >= 0) close(fd);
 }
 
+/* Runs the node from its start until it has stopped. */
+static void run_once(struct server *server)
+{
+    int rv = start(server);
+    if (rv == 0) {
+        notify_systemd();
+        uv_run(&server->loop, UV_RUN_DEFAULT);
+        stop_all(server);
+    }
+    if (server->is_damaged && (rv == 0 || server->domain == NULL))
+        rv = rejoin_begin(&server->dir, false, server->damage.text, &server->errmsg);
+    if (rv != 0) {
+        log_error("cannot start", "reason=\"%s\"",
+                  server->errmsg.text[0] == '\0' ? err_words(rv) : server->errmsg.text);
+        /* Some threads may already run, and there is no order to stop them in. */
+        _exit(exit_code_of(rv));
+    }
+    event_store_close(server->event_store);
+    data_dir_close(&server->dir);
+    free_generations(server->generation);
+    server->generation = NULL;
+    server->config = server->first;
+    server->is_damaged = false;
+    if (!server->must_end) alarm(0);
+}
+
 int serve(const struct config *config)
 {
     struct server *server = mem_new(sizeof *server);
@@ -637,18 +689,14 @@ int serve(const struct config *config)
     mailbox_init(&server->mailbox, &server->loop, on_msg, server);
     uv_timer_init(&server->loop, &server->timer);
     server->timer.data = server;
-    int rv = start(server);
-    if (rv != 0) {
-        log_error("cannot start", "reason=\"%s\"",
-                  server->errmsg.text[0] == '\0' ? err_words(rv) : server->errmsg.text);
-        /* Some threads may already run, and there is no order to stop them in. */
-        _exit(exit_code_of(rv));
-    }
+    /* Anybody who gets a response may send a signal, so they are handled from the beginning. */
+    watch_signal(server, &server->term, on_stop_signal, SIGTERM);
+    watch_signal(server, &server->interrupt, on_stop_signal, SIGINT);
+    watch_signal(server, &server->hangup, on_hangup, SIGHUP);
+    watch_signal(server, &server->usr1, on_usr1, SIGUSR1);
+    while (!server->must_end)
+        run_once(server);
 
-    notify_systemd();
-    uv_run(&server->loop, UV_RUN_DEFAULT);
-
-    stop_all(server);
     unwatch_signal(&server->term, SIGTERM);
     unwatch_signal(&server->interrupt, SIGINT);
     unwatch_signal(&server->hangup, SIGHUP);
@@ -660,10 +708,7 @@ int serve(const struct config *config)
     uv_sem_destroy(&server->drained);
     nonces_close(&server->nonces);
     zones_free(server->zones);
-    event_store_close(server->event_store);
-    data_dir_close(&server->dir);
     crypto_forget(&server->secret, sizeof server->secret);
-    free_generations(server->generation);
     mem_free(server);
     log_info("stopped", "node=%s", config->node.name);
     return 0;

@@ -14,6 +14,7 @@ livetea_layer(store
         read_markers.c
         markers_file.c
         rebuild.c
+        rejoin.c
         rows.c
         sweep.c
         threads.c

@@ -16,11 +16,12 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/checksum.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "chat/command.h"
 
-enum { VERSION_FILE_MAX = 4096, PATH_SIZE = 512 };
+enum { VERSION_FILE_MAX = 4096, PATH_SIZE = 512, CHECK_LEN = sizeof "check 01234567\n" - 1 };
 
 static const char *const state_words[] = {
     [DATA_DIR_EMPTY] = "empty",     [DATA_DIR_FORMING] = "forming", [DATA_DIR_FORMED] = "formed",
@@ -103,10 +104,28 @@ static unsigned parse_line(struct slice line, struct data_dir *dir, uint64_t *fo
     return 0;
 }
 
+static void add_check(struct buf *out, struct slice rest)
+{
+    buf_printf(out, "check %08" PRIx32 "\n", crc32c(rest));
+}
+
+/* The checksum comes first, so that a file that was cut short still has it. */
+static bool has_right_check(struct slice text)
+{
+    LOCAL_BUF(line, 2 * CHECK_LEN);
+    if (text.len < CHECK_LEN) return false;
+    add_check(&line, slice_skip(text, CHECK_LEN));
+    return slice_starts(text, buf_slice(&line));
+}
+
 static int parse_version(struct data_dir *dir, struct slice text, struct errmsg *errmsg)
 {
     unsigned seen = 0;
     uint64_t format = 0;
+    dir->has_checksum = has_right_check(text);
+    if (!dir->has_checksum && text.len > 0 && !slice_starts(text, slice_of("format ")))
+        return errmsg_fail(errmsg, ERR_FORMAT, "%s/VERSION is damaged: its checksum is wrong",
+                           dir->path);
     while (text.len > 0) {
         bool known;
         struct slice line = slice_cut(&text, '\n');
@@ -137,7 +156,7 @@ static int parse_version(struct data_dir *dir, struct slice text, struct errmsg 
  * before the cluster forms. */
 static bool is_harmless(const char *name)
 {
-    return slice_has_word(slice_of("LOCK VERSION.new lost+found secret history joined"),
+    return slice_has_word(slice_of("LOCK VERSION.new REJOIN.new lost+found secret history joined"),
                           slice_from(name));
 }
 
@@ -202,7 +221,11 @@ static int read_version(struct data_dir *dir, struct errmsg *errmsg)
     int rv = file_read(fd, text, sizeof text, &len);
     if (rv != 0) errmsg_set(errmsg, "cannot read %s: %s", path, strerror(errno));
     close(fd);
-    return rv != 0 ? ERR_IO : parse_version(dir, slice_make(text, len), errmsg);
+    if (rv != 0) return ERR_IO;
+    struct data_dir parsed = *dir; /* nothing of a damaged file counts */
+    rv = parse_version(&parsed, slice_make(text, len), errmsg);
+    if (rv == 0) *dir = parsed;
+    return rv;
 }
 
 /* ---- writing ---- */
@@ -219,13 +242,17 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
     if (dir->joined != 0) buf_printf(&text, "joined %" PRIu64 "\n", dir->joined);
     if (dir->has_begun) buf_add(&text, slice_of("begun 1\n"));
     if (dir->is_private) buf_add(&text, slice_of("private 1\n"));
-    assert(!text.overflowed);
+    LOCAL_BUF(checked, VERSION_FILE_MAX);
+    add_check(&checked, buf_slice(&text));
+    buf_add(&checked, buf_slice(&text));
+    assert(!checked.overflowed);
 
     data_dir_path(dir, "VERSION", path, sizeof path);
-    int rv = file_replace(path, buf_slice(&text));
+    int rv = file_replace(path, buf_slice(&checked));
     if (rv != 0) return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
     rv = file_sync_directory(dir->path, errmsg);
     if (rv == 0) dir->state = state;
+    dir->has_checksum = true;
     return rv;
 }
 
@@ -271,41 +298,41 @@ static int make_directory(const char *path, struct errmsg *errmsg)
     return 0;
 }
 
-int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg)
+int data_dir_lock(struct data_dir *dir, const char *path, struct errmsg *errmsg)
 {
     *dir = (struct data_dir){.lock_fd = -1, .format = 1};
     if (strlen(path) == 0 || strlen(path) >= sizeof dir->path)
         return errmsg_fail(errmsg, ERR_CONFIG,
                            "the path of the data directory is empty or longer than %zu bytes",
                            sizeof dir->path - 1);
-    assert(node == NULL || strlen(node) <= NODE_NAME_MAX);
     memcpy(dir->path, path, strlen(path) + 1);
-
     int rv = make_directory(path, errmsg);
+    return rv != 0 ? rv : take_lock(dir, errmsg);
+}
+
+int data_dir_read(struct data_dir *dir, const char *node, struct errmsg *errmsg)
+{
+    assert(node == NULL || strlen(node) <= NODE_NAME_MAX);
+    int rv = read_version(dir, errmsg);
     if (rv != 0) return rv;
-    rv = take_lock(dir, errmsg);
-    if (rv != 0) return rv;
-    rv = read_version(dir, errmsg);
-    if (rv != 0) goto fail;
     if (dir->state == DATA_DIR_EMPTY) {
+        if (node != NULL) memcpy(dir->node, node, strlen(node) + 1);
         /* The directory is new, or an earlier start ended before this sync. If a power loss
          * removed the directory after the cluster has formed, this node would form another one. */
-        rv = file_sync_parent(path, errmsg);
-        if (rv != 0) goto fail;
-        if (node != NULL) memcpy(dir->node, node, strlen(node) + 1);
-        return 0;
+        return file_sync_parent(dir->path, errmsg);
     }
-    if (node != NULL && strcmp(dir->node, node) != 0) {
-        rv = errmsg_fail(
-            errmsg, ERR_DATA,
-            "%s belongs to node %s, and this is %s: set node.name to %s, or use another data_dir",
-            path, dir->node, node, dir->node);
-        goto fail;
-    }
-    return 0;
+    if (node == NULL || strcmp(dir->node, node) == 0) return 0;
+    return errmsg_fail(
+        errmsg, ERR_DATA,
+        "%s belongs to node %s, and this is %s: set node.name to %s, or use another data_dir",
+        dir->path, dir->node, node, dir->node);
+}
 
-fail:
-    data_dir_close(dir);
+int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg)
+{
+    int rv = data_dir_lock(dir, path, errmsg);
+    if (rv == 0) rv = data_dir_read(dir, node, errmsg);
+    if (rv != 0) data_dir_close(dir);
     return rv;
 }
 

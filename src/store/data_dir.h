@@ -3,7 +3,9 @@
  *   LOCK      locked with flock while a process uses the directory
  *   VERSION   text with one "key value" a line: format, node, id (raft's, hexadecimal), cluster
  *             (hexadecimal), state (forming | formed | joining | alone | removed). These may be
- *             missing: joined (a raft index), begun (1), private (1; not written by release 0.1.0)
+ *             missing: joined (a raft index), begun (1), private (1; not written by release 0.1.0).
+ *             The first line is "check" with a CRC-32C of the rest, except from releases up to 0.4.0
+ *   REJOIN    whom a member asks if it loses its data, and how far that is (rejoin.h)
  *   secret    a single node's own secret, or the one that came with a join token
  *   joined/   the settings that came with a join token (config/welcome.h)
  *   shared-settings  a copy of the shared settings in the history (config/shared.h)
@@ -23,6 +25,7 @@
 
 #include "base/err.h"
 #include "base/limits.h"
+#include "store/rejoin.h"
 
 enum data_dir_state {
     DATA_DIR_EMPTY,   /* a first start: there is no VERSION and nothing else */
@@ -45,6 +48,8 @@ struct data_dir {
     uint64_t joined; /* raft index of the list of members that added it; 0 for a founder */
     bool is_private; /* metrics and addresses are private by default: auth/trusted_networks.h */
     bool has_begun;  /* after joining, raft's log has had entries: if it is empty, data was lost */
+    bool has_checksum;
+    struct rejoin rejoin; /* zeros unless rejoin_open has opened it */
 };
 
 /* Creates the directory if it is missing, locks it and reads VERSION. It must belong to `node`,
@@ -57,6 +62,9 @@ struct data_dir {
  *   ERR_DENIED      others can reach it
  *   ERR_IO, ERR_CONFIG */
 int data_dir_open(struct data_dir *dir, const char *path, const char *node, struct errmsg *errmsg);
+/* Its two halves. The directory stays locked if the second fails. */
+int data_dir_lock(struct data_dir *dir, const char *path, struct errmsg *errmsg);
+int data_dir_read(struct data_dir *dir, const char *node, struct errmsg *errmsg);
 void data_dir_close(struct data_dir *dir);
 
 /* Returns ERR_DATA if `path` has no VERSION yet, and lies inside another data directory. A new chat

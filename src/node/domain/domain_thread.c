@@ -678,6 +678,12 @@ static void on_removed(void *owner)
     mailbox_send(domain->main, &msg->msg);
 }
 
+static void on_restart(void *owner)
+{
+    struct domain_thread *domain = owner;
+    mailbox_signal(domain->main, MSG_RESTART);
+}
+
 /* ---- thread messages ---- */
 
 static void on_room_loaded(void *owner, int thread_number, struct room_msg *recent)
@@ -930,6 +936,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
                     .on_cluster_event = on_cluster_event,
                     .on_fatal = on_fatal,
                     .on_removed = on_removed,
+                    .on_restart = on_restart,
                     .on_file_link = on_file_link},
         .chat = &domain->chat,
         .dir = domain->dir,
@@ -980,7 +987,15 @@ int domain_thread_start(struct domain_thread **out, const struct domain_thread_o
                    domain);
 
     int rv = event_store_restore(options->store, &domain->chat, errmsg);
-    if (rv != 0) return rv; /* the process ends; the pool may still use `domain` */
+    if (rv != 0) {
+        domain->projector.follower.is_stopped = true;
+        uv_run(&domain->loop, UV_RUN_DEFAULT); /* the pool still loads the checkpoint */
+        uv_loop_close(&domain->loop);
+        projector_close(&domain->projector);
+        chat_close(&domain->chat);
+        mem_free(domain);
+        return rv;
+    }
     event_store_meta(options->store, &domain->meta);
     domain->raft_durable = domain->meta.raft_durable;
     domain->told_settings = domain->chat.last_settings;

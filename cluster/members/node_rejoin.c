@@ -1,0 +1,243 @@
+#include "cluster/members/node_rejoin.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "cluster/node_state.h"
+
+enum {
+    DELAY_DOUBLINGS_MAX = 9, /* of one second */
+    REPORTED_MS = 7 * 24 * 3600 * 1000,
+    LOOK_EVERY_MS = 1000
+};
+
+/* ---- beginning ---- */
+
+static void begin(struct node *node, bool is_empty, const char *reason)
+{
+    struct errmsg errmsg;
+    if (rejoin_begin(node->options.dir, is_empty, reason, &errmsg) != 0)
+        node_fatal(node, 1, "%s", errmsg.text);
+    node_restart(node);
+}
+
+void node_damaged(struct node *node, const char *format, ...)
+{
+    char reason[REJOIN_WORDS_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(reason, sizeof reason, format, arguments);
+    va_end(arguments);
+    if (!node->options.dir->rejoin.is_possible) node_fatal_data(node, "%s", reason);
+    begin(node, false, reason);
+}
+
+static void add_voter(char voters[REJOIN_VOTERS_SIZE], const char *self)
+{
+    size_t len = strlen(voters);
+    snprintf(voters + len, REJOIN_VOTERS_SIZE - len, "%.*s ", ADDRESS_MAX, self_address(self));
+}
+
+/* Returns the member with this node's name and address, or NULL. Adds the other voters. */
+static const struct listed_member *find_self(const struct node *node,
+                                             const struct membership_response *response,
+                                             char voters[REJOIN_VOTERS_SIZE])
+{
+    const struct listed_member *self = NULL;
+    for (size_t i = 0; i < response->members_count; i++) {
+        const struct listed_member *member = &response->members[i];
+        if (strcmp(member->self, node->self) == 0)
+            self = member;
+        else if (member->role == RAFT_VOTER)
+            add_voter(voters, member->self);
+    }
+    return self;
+}
+
+/* A first server has neither `peers` nor `join`, so it may have begun a cluster of its own. */
+static bool has_nothing(const struct node *node, const struct membership_response *response)
+{
+    const struct chat *chat = node->options.chat;
+    if (node->options.dir->state == DATA_DIR_EMPTY)
+        return !cluster_id_is_set(node->founding.dropped_plan);
+    if (node->phase == NODE_JOINING) return response->verdict == MEMBERSHIP_WAIT;
+    return response->verdict == MEMBERSHIP_FOREIGN && node->raft.configuration.n == 1 &&
+           chat->rooms_count == 0 && accounts_count(chat->accounts) == 0;
+}
+
+bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response)
+{
+    struct rejoin *rejoin = &node->options.dir->rejoin;
+    struct former_life former = {.id = 0};
+    if (!node->options.may_heal || rejoin->step != REJOIN_NONE || response->index == 0 ||
+        strcmp(response->cluster_name, node->options.cluster_name) != 0)
+        return false;
+    const struct listed_member *self = find_self(node, response, former.voters);
+    if (self == NULL || !has_nothing(node, response)) return false;
+    if (former.voters[0] == '\0')
+        node_fatal_data(node, "%s is empty, but this node was the only voter", rejoin->path);
+    memcpy(former.cluster, response->cluster, sizeof former.cluster);
+    rejoin->former = former;
+    rejoin->was_standby = self->role != RAFT_VOTER;
+    begin(node, true, "its data directory was empty");
+    return true;
+}
+
+/* ---- asking ---- */
+
+const struct former_life *node_former_life(const struct node *node)
+{
+    const struct data_dir *dir = node->options.dir;
+    bool asks = dir->rejoin.step == REJOIN_ASKS && dir->raft_id == dir->rejoin.new_id;
+    return asks ? &dir->rejoin.former : NULL;
+}
+
+static uint64_t delay_s(const struct rejoin *rejoin)
+{
+    if (rejoin->repeats == 0) return 0;
+    return 1U << (rejoin->repeats < DELAY_DOUBLINGS_MAX ? rejoin->repeats : DELAY_DOUBLINGS_MAX);
+}
+
+bool node_rejoin_is_delayed(const struct node *node)
+{
+    return node_former_life(node) != NULL &&
+           clock_ms() - node->started_ms < 1000 * delay_s(&node->options.dir->rejoin);
+}
+
+void node_rejoin_admitted(struct node *node, const struct membership_response *admission)
+{
+    struct rejoin *rejoin = &node->options.dir->rejoin;
+    struct errmsg errmsg;
+    rejoin->step = REJOIN_ADMITTED;
+    rejoin->joined = admission->index;
+    rejoin->former.voters[0] = '\0';
+    (void)find_self(node, admission, rejoin->former.voters);
+    memcpy(rejoin->former.cluster, admission->cluster, sizeof admission->cluster);
+    if (rejoin_save(rejoin, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
+    log_info("let in again", "index=%" PRIu64, admission->index);
+    node_restart(node);
+}
+
+bool node_is_rejoining(const struct node *node)
+{
+    return node->is_silent || node_former_life(node) != NULL ||
+           node->options.dir->rejoin.step == REJOIN_FETCHES;
+}
+
+/* ---- as a member ---- */
+
+/* Notes what a healing would need. Returns true if the file should be written. */
+static bool remember(struct node *node)
+{
+    struct rejoin *rejoin = &node->options.dir->rejoin;
+    struct former_life *former = &rejoin->former;
+    const struct raft_configuration *list = &node->raft.configuration;
+    const struct chat *chat = node->options.chat;
+    char voters[REJOIN_VOTERS_SIZE] = "", self[SELF_SIZE];
+    for (unsigned i = 0; i < list->n; i++) {
+        node_member_self(self, node, &list->servers[i]);
+        if (list->servers[i].role == RAFT_VOTER && list->servers[i].id != node->id)
+            add_voter(voters, self);
+    }
+    bool is_standby =
+        rejoin->step == REJOIN_NONE ? !node_votes(node, node->id) : rejoin->was_standby;
+    bool has_others = voters[0] != '\0', is_possible = node->options.may_heal && has_others;
+    /* One event is enough to tell this history from that of an earlier founding. */
+    bool is_changed = strcmp(voters, former->voters) != 0 || is_standby != rejoin->was_standby ||
+                      (rejoin->is_possible && !is_possible) ||
+                      (has_others && former->number == 0 && chat->number > 0);
+    rejoin_follow_version(node->options.dir);
+    memcpy(former->voters, voters, sizeof voters);
+    former->number = chat->number;
+    former->digest = chat->digest;
+    rejoin->was_standby = is_standby;
+    rejoin->is_possible = is_possible;
+    return is_changed;
+}
+
+/* Returns true after a step. */
+static bool advance(struct node *node)
+{
+    struct rejoin *rejoin = &node->options.dir->rejoin;
+    enum rejoin_step step = rejoin->step;
+    if (step == REJOIN_NONE || !node_has_been_ready(node)) return false;
+    if (step == REJOIN_ASKS) { /* cluster.heal is off, and somebody has repaired the old data */
+        rejoin->step = REJOIN_NONE;
+    } else if (step == REJOIN_FETCHES) {
+        rejoin->step = REJOIN_FOLLOWS;
+    } else if (rejoin->was_standby || node_votes(node, node->id)) {
+        rejoin->step = REJOIN_NONE;
+        rejoin->done_at_ms = clock_wall_ms();
+    }
+    return rejoin->step != step;
+}
+
+/* Writes to a deleted file succeed, so nothing else would notice before the next start. */
+static void look_for_files(struct node *node)
+{
+    static const char *const names[] = {"VERSION", "raft", "history/data.mdb"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        char path[512];
+        bool is_there;
+        data_dir_path(node->options.dir, names[i], path, sizeof path);
+        if (file_exists(path, &is_there, NULL) == 0 && !is_there)
+            node_damaged(node, "%s was deleted", path);
+    }
+}
+
+static void keep_up(struct node *node, uint64_t now_ms)
+{
+    struct data_dir *dir = node->options.dir;
+    struct rejoining *rejoining = &node->rejoining;
+    bool has_stepped = advance(node), is_changed = remember(node) || has_stepped;
+    bool is_time = is_due(&rejoining->looked_ms, now_ms, LOOK_EVERY_MS);
+    if (has_stepped) node_changed(node);
+    /* On a full disk, these writes wait until there is room. */
+    if (is_changed || (is_time && rejoining->is_unsaved))
+        rejoining->is_unsaved = rejoin_save(&dir->rejoin, NULL) != 0;
+    if (is_time && !dir->has_checksum) (void)data_dir_mark(dir, dir->state, NULL);
+    if (is_time && dir->rejoin.is_possible) look_for_files(node);
+}
+
+static void report(struct node *node, const char *note)
+{
+    const struct rejoin *rejoin = &node->options.dir->rejoin;
+    enum healing_cause cause = rejoin->was_empty ? HEALING_EMPTY : HEALING_DAMAGED;
+    if (node_rejoin_is_delayed(node)) {
+        node_healing(node, cause, HEALING_DELAYED,
+                     "It has lost its data %" PRIu32 " times in a row, so it waits %" PRIu64
+                     " s before it joins again. Check its disk. Found: %s.",
+                     rejoin->repeats + 1, delay_s(rejoin), rejoin->reason);
+    } else if (node_former_life(node) != NULL) {
+        node_healing(node, cause, HEALING_WAITS,
+                     "It waits for a majority to admit it again. Found: %s.%s%s", rejoin->reason,
+                     note[0] == '\0' ? "" : " Last answer: ", note);
+    } else if (rejoin->step >= REJOIN_FETCHES) {
+        node_healing(node, cause, HEALING_REPAIRS,
+                     "It has joined again, and votes once it has the history and all files. "
+                     "Found: %s.",
+                     rejoin->reason);
+    } else if (rejoin->done_at_ms != 0) {
+        bool is_recent = llabs(clock_wall_ms() - rejoin->done_at_ms) < REPORTED_MS;
+        node_healing(node, cause, is_recent ? HEALING_DONE : HEALING_NONE,
+                     "It has joined again, and got its data from the others. Found: %s.",
+                     rejoin->reason);
+    }
+}
+
+void node_rejoin_tick(struct node *node, const char *note, uint64_t now_ms)
+{
+    /* A list without this node is from before it joined. */
+    bool is_listed = node->raft_is_open && node_server(&node->raft.configuration, node->id) != NULL;
+    if (node->members.is_removed)
+        node->options.dir->rejoin.is_possible = false;
+    else if (is_listed && node->options.dir->rejoin.path[0] != '\0')
+        keep_up(node, now_ms);
+    report(node, note);
+}

@@ -1,0 +1,41 @@
+/* A member that has lost its data joins again, inside its process. It has forgotten its votes, so
+ * it takes a new id, and Raft's rules for changing the members keep that safe.
+ *
+ *   1. The node falls silent, and its owner starts it again with an empty store.
+ *   2. It asks the members to replace its former id (node_join.h). The old data is untouched.
+ *   3. Once a majority has admitted it, its owner starts it again, without the old data.
+ *   4. It catches up like any new member, and gets its vote back.
+ *
+ * store/rejoin.h keeps the step on disk. For the domain thread.
+ */
+#pragma once
+#include "cluster/members/membership.h"
+#include "store/rejoin.h"
+
+struct node;
+
+struct rejoining { /* only node_rejoin.c changes it */
+    uint64_t looked_ms;
+    bool is_unsaved; /* REJOIN could not be written */
+};
+
+/* This node's data cannot be used. Begins to heal and returns. If cluster.heal is off, or no other
+ * node votes, ends the process like node_fatal_data. Not for a history that contradicts the
+ * cluster's: that may have the only copy of some messages. */
+__attribute__((format(printf, 2, 3))) void node_damaged(struct node *node, const char *format, ...);
+
+/* Call it with each response. If this node's directory is new, but the response lists its name and
+ * address, begins to heal and returns true. */
+bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response);
+
+/* Returns NULL unless this node wants to replace its former id. */
+const struct former_life *node_former_life(const struct node *node);
+/* A node that has healed a short time ago does not ask at once. */
+bool node_rejoin_is_delayed(const struct node *node);
+/* A committed list of members has the new id. The node starts again, so raft must not begin. */
+void node_rejoin_admitted(struct node *node, const struct membership_response *admission);
+/* Has it lost its history, and not got all of it back yet? Then it must serve no chat. */
+bool node_is_rejoining(const struct node *node);
+
+/* `note` is that of node_join_note. */
+void node_rejoin_tick(struct node *node, const char *note, uint64_t now_ms);

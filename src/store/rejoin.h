@@ -1,0 +1,64 @@
+/* What happens in the data directory of a member that has lost its data, and joins again under a
+ * new id (cluster/members/node_rejoin.h). The file REJOIN has the step, so each start resumes:
+ *
+ *   ASKS      The old data stays as it is. The node runs in the empty folder `rejoining`.
+ *   ADMITTED  The next start deletes the old data, and writes a new VERSION.
+ *   FETCHES   The node is a new member, and has not caught up yet.
+ *   FOLLOWS   It has caught up, and waits for its vote.
+ *
+ * A healthy member keeps the file, too: it says whom to ask when VERSION or raft's log is lost.
+ * Only one thread at a time may call these functions.
+ */
+#pragma once
+#include <stdatomic.h>
+
+#include "base/err.h"
+#include "base/limits.h"
+#include "chat/event.h"
+
+struct data_dir;
+
+enum rejoin_step { REJOIN_NONE, REJOIN_ASKS, REJOIN_ADMITTED, REJOIN_FETCHES, REJOIN_FOLLOWS };
+enum { REJOIN_REASON_MAX = 240, REJOIN_VOTERS_SIZE = MEMBERS_MAX * (ADDRESS_MAX + 1) + 1 };
+
+struct former_life { /* the member that the directory belongs to; zeros mean unknown */
+    uint8_t cluster[16];
+    uint64_t id;
+    uint64_t number; /* of the newest event that is known of its history */
+    struct digest digest;
+    char voters[REJOIN_VOTERS_SIZE]; /* the other voters' host:port, each followed by a space */
+};
+
+struct rejoin {
+    /* Is healing allowed, and are there other voters? Any thread may read it. */
+    atomic_bool is_possible;
+    char path[256]; /* of the data directory, also during REJOIN_ASKS */
+
+    /* The file has the rest. */
+    enum rejoin_step step;
+    struct former_life former;
+    char node[NODE_NAME_MAX + 1];
+    bool is_private;
+    bool was_empty, was_standby;
+    uint64_t new_id, joined; /* for the new VERSION */
+    uint32_t repeats;        /* earlier healings, each within a day of the next */
+    int64_t done_at_ms;      /* when the last healing ended; 0: never */
+    char reason[REJOIN_REASON_MAX];
+};
+
+struct rejoin_options {
+    const char *path, *node;
+    bool may_heal;
+    bool has_others; /* `peers` or `join` names another node */
+};
+
+/* data_dir_open for a node that is about to run. Begins to heal if VERSION is lost, and resumes a
+ * healing. Afterwards, dir->path is where the node's files are. */
+int rejoin_open(struct data_dir *dir, const struct rejoin_options *options, struct errmsg *errmsg);
+
+/* Records that the data cannot be used. The caller then closes the directory, and opens it again.
+ * This and the next function return 0 or ERR_IO. */
+int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct errmsg *errmsg);
+int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg);
+/* Takes the id, the cluster and `is_private` from VERSION. */
+void rejoin_follow_version(struct data_dir *dir);
