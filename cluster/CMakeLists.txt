@@ -11,13 +11,14 @@ livetea_layer(cluster
         members/change.c members/join_token.c members/membership.c members/node_admit.c
         members/node_bootstrap.c members/node_rejoin.c members/redeem.c
         members/node_bots.c members/node_change.c members/node_change_request.c members/node_join.c
+        members/node_replace.c
         members/node_members.c members/node_rollback.c members/peer_progress.c members/peers.c
         net/cipher.c net/dial_error.c net/link.c net/mesh.c net/rpc.c net/transport.c
         raft/fsm.c raft/guard.c raft/guard_disk.c raft/guard_election.c
         raft/guard_messages.c raft/guard_policy.c
         raft/guard_prompt.c raft/log_check.c raft/manifest.c raft/node_append.c raft/node_leader.c
         raft/node_raft.c raft/node_raft_io.c raft/node_wipe.c
-        raft/raft_codec.c raft/watchdog.c
+        raft/raft_codec.c raft/swap.c raft/watchdog.c
         replicate/backfill.c replicate/backfill_read.c replicate/barrier.c replicate/forward.c
         replicate/node_commands.c replicate/node_gap.c replicate/propose.c
     BELOW store chat base

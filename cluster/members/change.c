@@ -69,6 +69,11 @@ static bool keeps_majority(const struct change_view *view, const struct change_m
         healthy, voters);
 }
 
+bool change_has_majority(const struct change_view *view, struct change_response *response)
+{
+    return keeps_majority(view, NULL, NULL, response);
+}
+
 /* Would a majority of the voters have all files after that change? */
 static bool keeps_files(const struct change_view *view, const struct change_member *more,
                         const struct change_member *less, struct change_response *response)
@@ -159,7 +164,7 @@ static bool may_add(const struct change_view *view, const struct change_request 
         return NO("too_many_members", "There are already %zu members, the maximum",
                   view->members_count);
     }
-    if (!keeps_majority(view, NULL, NULL, response)) return false;
+    if (!change_has_majority(view, response)) return false;
     if (asker == NULL) {
         return NO("not_asking",
                   "%s does not ask to be let in. Start it with an empty data directory and "

@@ -52,6 +52,9 @@ const struct change_member *change_find(const struct change_view *view, const ch
 bool change_allowed(const struct change_view *view, const struct change_request *request,
                     const char *asker, struct change_response *response);
 
+/* Is a majority of the voters healthy? If not, fills in a rejection. */
+bool change_has_majority(const struct change_view *view, struct change_response *response);
+
 /* Rejects a change because this node knows no leader. Names the missing voters, and what to do if
  * they are lost. */
 void change_say_no_leader(struct change_response *response, const struct change_view *view);

@@ -28,6 +28,10 @@ void membership_question_encode(struct buf *out, const struct membership_questio
     wire_put_u64(out, question->joined);
     wire_put_long_text(out, slice_from(question->self));
     wire_put_u8(out, question->formats_max);
+    if (!question->is_healing) return;
+    buf_append(out, question->former.cluster, sizeof question->former.cluster);
+    wire_put_u64(out, question->former.number);
+    buf_append(out, &question->former.digest, sizeof question->former.digest);
 }
 
 int membership_question_decode(struct membership_question *question, struct slice bytes)
@@ -40,6 +44,12 @@ int membership_question_decode(struct membership_question *question, struct slic
     question->joined = wire_get_u64(&wire);
     get_self(&wire, question->self);
     question->formats_max = wire_get_u8(&wire);
+    question->is_healing = !wire.failed && wire.rest.len >= sizeof question->former;
+    if (question->is_healing) {
+        wire_copy(&wire, question->former.cluster, sizeof question->former.cluster);
+        question->former.number = wire_get_u64(&wire);
+        wire_copy(&wire, &question->former.digest, sizeof question->former.digest);
+    }
     return wire.failed || version != MEMBERSHIP_VERSION || question->id == 0 ? ERR_FORMAT : 0;
 }
 
@@ -71,7 +81,7 @@ int membership_response_decode(struct membership_response *response, struct slic
     get_text(&wire, wire_get_text(&wire), response->cluster_name, sizeof response->cluster_name);
     response->index = wire_get_u64(&wire);
     uint8_t count = wire_get_u8(&wire);
-    if (version != MEMBERSHIP_VERSION || verdict > MEMBERSHIP_FOREIGN || count > MEMBERS_MAX)
+    if (version != MEMBERSHIP_VERSION || verdict > MEMBERSHIP_CONTRADICTS || count > MEMBERS_MAX)
         return ERR_FORMAT;
     response->verdict = (enum membership_verdict)verdict;
     response->members_count = count;
@@ -88,6 +98,13 @@ int membership_response_decode(struct membership_response *response, struct slic
 }
 
 /* ---- deciding ---- */
+
+bool membership_lists(const struct membership_response *response, const char *self)
+{
+    for (size_t i = 0; i < response->members_count; i++)
+        if (strcmp(response->members[i].self, self) == 0) return true;
+    return false;
+}
 
 /* Tells a new node why it is not let in, and what to do. */
 static void say_why_to_wait(struct membership_response *response,
@@ -111,7 +128,9 @@ static void say_why_to_wait(struct membership_response *response,
         return;
     }
     snprintf(response->error_message, sizeof response->error_message,
-             "Not let in yet. On a member, run livetea members add %.100s", question->self);
+             "%s. On a member, run livetea members add %.100s",
+             question->is_healing ? "This node was removed, so it does not heal" : "Not let in yet",
+             question->self);
 }
 
 void membership_judge(struct membership_response *response,

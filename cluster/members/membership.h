@@ -8,7 +8,7 @@
  * the response is MEMBERSHIP_ADMITTED, and the node starts raft.
  *
  * An id is never used again. A node that has lost its directory has forgotten its votes, so it
- * comes back as a new member with a new id.
+ * comes back as a new member with a new id. If it heals, it needs no command (node_replace.h).
  *
  * Removal: A node answers MEMBERSHIP_REMOVED only if its list of members is newer than every list
  * in which the other node knows itself. That is final, because lists follow one another in the
@@ -16,6 +16,7 @@
  *
  *   question   version u8 = 1 | raft id u64 | cluster 16 (zeros: none yet) | joined u64
  *              | name=host:port long text | newest data format that it reads u8
+ *              | only with is_healing: former cluster 16, number u64, digest 16
  *   answer     version u8 = 1 | verdict u8 | cluster 16 | cluster name text
  *              | index of the list of members u64 | members u8
  *              | for each: id u64, role u8, name=host:port long text | sentence text
@@ -38,7 +39,16 @@ enum membership_verdict {
     MEMBERSHIP_WAIT,     /* not a member yet, or unknown; ask again */
     MEMBERSHIP_ADMITTED, /* a member */
     MEMBERSHIP_REMOVED,  /* no longer a member */
-    MEMBERSHIP_FOREIGN   /* a member of another cluster */
+    MEMBERSHIP_FOREIGN,  /* a member of another cluster */
+    /* Only for a healing node, because release 0.4.0 does not know them: */
+    MEMBERSHIP_HEALS,      /* it may replace its former id; ask again */
+    MEMBERSHIP_CONTRADICTS /* it has events that the cluster lacks, and must keep them */
+};
+
+struct former_history { /* what a healing node could still read; zeros: unknown */
+    uint8_t cluster[16];
+    uint64_t number; /* of its newest event */
+    struct digest digest;
 };
 
 struct membership_question {
@@ -47,6 +57,8 @@ struct membership_question {
     uint64_t joined;      /* index of the newest list of members in which it knows itself */
     char self[SELF_SIZE]; /* name=host:port */
     uint8_t formats_max;  /* the newest data format that its program reads */
+    bool is_healing;      /* it wants to replace the member with its name and address */
+    struct former_history former;
 };
 
 struct listed_member {
@@ -79,6 +91,9 @@ int membership_response_decode(struct membership_response *response, struct slic
 /* Sets the response's verdict and sentence. The caller has filled in the rest. */
 void membership_judge(struct membership_response *response,
                       const struct membership_question *question);
+
+/* Does the response list a member with this name=host:port, under any id? */
+bool membership_lists(const struct membership_response *response, const char *self);
 
 /* Is its program too old to read the cluster's data? Then it is not let in. */
 static inline bool membership_is_too_old(const struct membership_response *response,

@@ -9,13 +9,15 @@
 #include "base/wire.h"
 #include "cluster/members/node_change.h"
 #include "cluster/members/node_join.h"
+#include "cluster/members/node_replace.h"
 #include "cluster/node_state.h"
 
 enum {
     USED_MAX = 64, /* tokens that are used, and have not expired */
     FILE_MAX = USED_MAX * (SELF_SIZE + 32),
     START_S = 3600, /* after its token has expired, a node may take this long to start */
-    STEP_MS = 250
+    STEP_MS = 250,
+    TAKE_OVER_MS = 5000 /* between two requests to lead */
 };
 
 enum stage { STAGE_OVER, STAGE_ADDING, STAGE_PROMOTING };
@@ -31,7 +33,7 @@ struct admissions {
     struct change_request request; /* first, for on_changed */
     bool is_requested;             /* `request` waits for its response */
     bool is_unreadable;            /* TOKENS could not be read, so no token is accepted */
-    uint64_t stepped_ms;
+    uint64_t stepped_ms, take_over_ms;
     struct link *link; /* to the last new node, until that has read the response; or NULL */
     struct used used[USED_MAX];
 };
@@ -123,7 +125,8 @@ static const char *ticket_problem(const struct node *node, const struct join_tic
     return ticket->expires_s <= now_s() ? "has expired" : NULL;
 }
 
-static bool record(struct node *node, const struct join_ticket *ticket, const struct peer *peer)
+static bool record(struct node *node, const struct join_ticket *ticket, const struct peer *peer,
+                   enum stage stage)
 {
     struct used *place = NULL;
     int64_t trusted_s = trusted_date_now(node->clocks.date) / 1000;
@@ -134,7 +137,7 @@ static bool record(struct node *node, const struct join_ticket *ticket, const st
         if (used->expires_s == 0) place = used;
     }
     if (place == NULL || node->admissions->is_unreadable) return false;
-    *place = (struct used){ticket->id, ticket->expires_s, STAGE_ADDING, *peer};
+    *place = (struct used){ticket->id, ticket->expires_s, stage, *peer};
     if (save(node)) return true;
     *place = (struct used){0};
     return false;
@@ -160,13 +163,15 @@ static bool take(struct node *node, const struct join_ticket *ticket, const char
         return false;
     }
     struct change_request request = request_for(&peer, CHANGE_ADD);
-    if (!is_allowed(node, &request, &response)) {
+    /* A member only needs the secret. With that, it goes on with its data, or heals. */
+    bool is_member = node->options.may_heal && node_silent_member(node, self) != 0;
+    if (!is_member && !is_allowed(node, &request, &response)) {
         bool is_name = response.result == CHANGE_DONE || !strcmp(response.error_code, "name_used");
         errmsg_set(why, "%s. %sThe token is still valid", response.error_message,
                    is_name ? "Another machine needs another --node-name. " : "");
         return false;
     }
-    if (record(node, ticket, &peer)) return true;
+    if (record(node, ticket, &peer, is_member ? STAGE_OVER : STAGE_ADDING)) return true;
     errmsg_set(why, "%s cannot record the token in %s/TOKENS. Make a token on another member",
                node->options.name, node->options.dir->path);
     return false;
@@ -233,10 +238,18 @@ static void on_changed(struct change_request *request, const struct change_respo
     ((struct admissions *)(void *)request)->is_requested = false;
 }
 
+static void submit(struct node *node, const struct change_request *request)
+{
+    struct admissions *admissions = node->admissions;
+    admissions->request = *request;
+    admissions->request.on_changed = on_changed;
+    admissions->is_requested = true;
+    node_change(node, &admissions->request);
+}
+
 /* A change pauses the log, so request only one that is likely to succeed. */
 static void step(struct node *node, struct used *used)
 {
-    struct admissions *admissions = node->admissions;
     struct change_response response = {.error_code = ""};
     uint64_t id;
     enum stage stage = next_stage(node, used);
@@ -251,17 +264,25 @@ static void step(struct node *node, struct used *used)
         used->stage = stage;
         (void)save(node);
     }
-    if (!is_ready) return;
-    admissions->request = request;
-    admissions->request.on_changed = on_changed;
-    admissions->is_requested = true;
-    node_change(node, &admissions->request);
+    if (is_ready) submit(node, &request);
+}
+
+/* During an upgrade, a healing node may need this node as the leader. */
+static void take_over(struct node *node, uint64_t now_ms)
+{
+    struct change_request request = {.kind = CHANGE_TRANSFER};
+    uint64_t old;
+    if (!node_leader_cannot_heal(node) || node_successor(node, &old) == 0) return;
+    snprintf(request.name, sizeof request.name, "%s", node->options.name);
+    if (is_due(&node->admissions->take_over_ms, now_ms, TAKE_OVER_MS)) submit(node, &request);
 }
 
 void node_admit_tick(struct node *node, uint64_t now_ms)
 {
     struct admissions *admissions = node->admissions;
-    if (node->phase != NODE_RUNNING || !node_has_leader(node) || admissions->is_unreadable) return;
+    if (node->phase != NODE_RUNNING || !node_has_leader(node)) return;
+    if (!admissions->is_requested && node_votes(node, node->id)) take_over(node, now_ms);
+    if (admissions->is_unreadable) return;
     if (!is_due(&admissions->stepped_ms, now_ms, STEP_MS)) return;
     for (size_t i = 0; i < USED_MAX && !admissions->is_requested; i++)
         if (admissions->used[i].stage != STAGE_OVER) step(node, &admissions->used[i]);

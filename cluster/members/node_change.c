@@ -14,15 +14,26 @@
 #include "cluster/members/node_bots.h"
 #include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
+#include "cluster/raft/swap.h"
 
 enum {
     CHANGES_MAX = 8,          /* that a leader accepts at once */
     CATCH_UP_MS = 2000,       /* for a stand-by to catch up, before and during the pause */
-    FINISH_AGAIN_MS = 5000,   /* until finish_additions tries again, after raft rejected */
+    FINISH_AGAIN_MS = 5000,   /* until the leader repeats a change of its own that raft rejected */
     FIRST_HEARTBEAT_MS = 4000 /* for a founder to report the formats that it reads */
 };
 
-enum step { WAITING, PAUSED, ADDING, STANDBY, PROMOTING, REMOVING, TRANSFERRING, APPENDING };
+enum step {
+    WAITING,
+    PAUSED,
+    ADDING,
+    STANDBY,
+    PROMOTING,
+    REMOVING,
+    TRANSFERRING,
+    APPENDING,
+    SWAPPING
+};
 
 /* A change that raft carries out. raft may keep a pointer to it even after it rejected it, so each
  * has its own memory. */
@@ -36,8 +47,9 @@ struct change {
     enum step step;
     struct change_request request; /* a copy */
     struct change_request *caller; /* the request, if it was made at this node; or NULL */
-    uint64_t origin;               /* the node that forwarded it; 0: an earlier leader began it */
+    uint64_t origin;               /* the node that forwarded it; 0: nobody has requested it */
     uint64_t target;               /* the member's id */
+    uint64_t replaced;             /* the id whose place a healing target takes; 0: none */
     uint64_t taken_ms, paused_ms;
     raft_index mark; /* the commit index when the request arrived */
 };
@@ -47,14 +59,14 @@ struct changes {
     size_t count;
     struct change *running;  /* the one that has left WAITING, or NULL */
     struct in_raft *in_raft; /* what raft is doing for it, or NULL */
-    uint64_t finish_at_ms;   /* when finish_additions may try again */
+    uint64_t finish_at_ms;   /* when the leader may begin a change of its own again */
 };
 
 static void enter(struct change *change, enum step step)
 {
     static const enum step before[] = {
-        [PAUSED] = WAITING,  [ADDING] = PAUSED,       [STANDBY] = ADDING,  [PROMOTING] = PAUSED,
-        [REMOVING] = PAUSED, [TRANSFERRING] = PAUSED, [APPENDING] = PAUSED};
+        [PAUSED] = WAITING,  [ADDING] = PAUSED,       [STANDBY] = ADDING,   [PROMOTING] = PAUSED,
+        [REMOVING] = PAUSED, [TRANSFERRING] = PAUSED, [APPENDING] = PAUSED, [SWAPPING] = PAUSED};
     assert(step != WAITING && change->step == before[step]);
     change->step = step;
 }
@@ -105,7 +117,8 @@ static void handle_change(struct node *node, struct change *change,
     bool is_done = response->result == CHANGE_DONE;
     if (is_done && change->target != node->id) node_sync_members(node, clock_ms());
     log_info("change of members", "change=%s member=%s result=%s word=%s",
-             kinds[change->request.kind].error_code, change->request.name,
+             change->replaced != 0 ? "replace" : kinds[change->request.kind].error_code,
+             change->request.name,
              response->result == CHANGE_DONE       ? "done"
              : response->result == CHANGE_REJECTED ? "refused"
                                                    : "unknown",
@@ -181,7 +194,8 @@ static void rejected_by_raft(struct node *node, struct change *change, int rv)
     log_warn("raft refuses a change", "change=%s member=%s reason=\"%s\"",
              kinds[change->request.kind].error_code, name, raft_strerror(rv));
     bool is_asked = change->caller != NULL || change->origin != 0;
-    if (change->step == STANDBY) node->changes->finish_at_ms = clock_ms() + FINISH_AGAIN_MS;
+    if (change->step == STANDBY || !is_asked)
+        node->changes->finish_at_ms = clock_ms() + FINISH_AGAIN_MS;
     if (change->step == STANDBY && is_asked) {
         done(node, change);
     } else if (rv == RAFT_NOTLEADER) {
@@ -199,6 +213,7 @@ static int ask_raft(struct node *node, const struct change *change, struct raft_
 {
     char self[SELF_SIZE];
     struct raft *raft = &node->raft;
+    const struct raft_server *old = node_server(&raft->configuration, change->replaced);
     switch (change->step) {
     case ADDING:
         snprintf(self, sizeof self, "%s=%s", change->request.name, change->request.address);
@@ -206,6 +221,11 @@ static int ask_raft(struct node *node, const struct change *change, struct raft_
     case STANDBY: return raft_assign(raft, request, change->target, RAFT_STANDBY, on_raft_change);
     case PROMOTING: return raft_assign(raft, request, change->target, RAFT_VOTER, on_raft_change);
     case REMOVING: return raft_remove(raft, request, change->target, on_raft_change);
+    case SWAPPING:
+        node_member_self(self, node, old);
+        return swap_member(raft, request, old,
+                           (struct raft_server){.id = change->target, .address = self},
+                           on_raft_change);
     case WAITING:
     case PAUSED:
     case TRANSFERRING:
@@ -395,6 +415,17 @@ static bool check_allowed(struct node *node, struct change *change)
     return true;
 }
 
+static void swap(struct node *node, struct change *change)
+{
+    uint64_t old;
+    if (node_successor(node, &old) != change->target || old != change->replaced) {
+        reject(node, change, "not_asking", "It no longer asks, or its former id is back");
+        return;
+    }
+    enter(change, SWAPPING);
+    give_to_raft(node, change);
+}
+
 static void step_paused(struct node *node, struct change *change, uint64_t now_ms)
 {
     bool is_busy =
@@ -406,6 +437,10 @@ static void step_paused(struct node *node, struct change *change, uint64_t now_m
     }
     if (is_entry(change->request.kind)) {
         append(node, change);
+        return;
+    }
+    if (change->replaced != 0) {
+        swap(node, change);
         return;
     }
     const struct change_member *member = NULL;
@@ -577,30 +612,38 @@ void node_accept_change(struct node *node, const struct change_request *request,
 
 /* ---- time ---- */
 
-/* Does the second step for a node that was added, if an earlier leader did not get to it. */
-static void finish_additions(struct node *node, uint64_t now_ms)
+static void begin_own(struct node *node, struct change change, uint64_t member)
 {
-    struct changes *changes = node->changes;
+    snprintf(change.request.name, sizeof change.request.name, "%s", node_name_of(node, member));
+    change.request.deadline_ms = clock_ms() + CATCH_UP_MS;
+    node->changes->running = new_change(node->changes, &change);
+}
+
+/* Does the second step for a node that was added, if an earlier leader did not get to it. */
+static void finish_additions(struct node *node)
+{
     const struct raft_configuration *list = &node->raft.configuration;
-    bool is_free = changes->running == NULL && guard_takes_commands(&node->guard) &&
-                   node->leadership.handover == NO_HANDOVER &&
-                   node->raft.configuration_uncommitted_index == 0 &&
-                   now_ms >= changes->finish_at_ms;
-    for (unsigned i = 0; is_free && i < list->n; i++) {
+    for (unsigned i = 0; i < list->n; i++) {
+        uint64_t id = list->servers[i].id;
         if (list->servers[i].role != RAFT_SPARE) continue;
-        struct change *change =
-            new_change(changes, &(struct change){.step = STANDBY, .target = list->servers[i].id});
-        snprintf(change->request.name, sizeof change->request.name, "%s",
-                 node_name_of(node, change->target));
-        changes->running = change;
+        begin_own(node, (struct change){.step = STANDBY, .target = id}, id);
         return;
     }
 }
 
 void node_changes_tick(struct node *node)
 {
-    if (!node_leads(node)) return;
-    finish_additions(node, clock_ms());
+    const struct changes *changes = node->changes;
+    bool is_free = node_leads(node) && changes->running == NULL &&
+                   guard_takes_commands(&node->guard) && node->leadership.handover == NO_HANDOVER &&
+                   node->raft.configuration_uncommitted_index == 0 &&
+                   clock_ms() >= changes->finish_at_ms;
+    if (!is_free) return;
+    uint64_t old, successor = node_successor(node, &old);
+    if (successor != 0)
+        begin_own(node, (struct change){.step = PAUSED, .target = successor, .replaced = old}, old);
+    else
+        finish_additions(node);
 }
 
 void node_changes_start(struct node *node)

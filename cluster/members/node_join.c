@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/wire.h"
+#include "cluster/members/node_replace.h"
 #include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
@@ -36,10 +37,11 @@ struct inquiry { /* a question and its response, from us or to us */
     char where[ADDRESS_MAX + 1]; /* the address that we asked */
 };
 
-struct asker { /* a new node that wants to join */
-    uint64_t id;
+struct asker {            /* a new node that wants to join */
+    uint64_t id;          /* 0: it was admitted or refused */
     uint64_t heard_ms;    /* 0: the entry is free */
     char self[SELF_SIZE]; /* name=host:port */
+    struct replacement replacement;
 };
 
 struct asking {
@@ -49,12 +51,18 @@ struct asking {
     struct asker askers[ASKERS_MAX];
     uint64_t asked_ms;                    /* when we last asked */
     uint64_t responded_ms;                /* when we last got a response */
+    uint64_t heals_ms;                    /* when we last got MEMBERSHIP_HEALS */
     uint64_t logged_ms;                   /* when we last logged that nobody answers */
     uint64_t silent_ms;                   /* how long we wait before we log that again */
     uint64_t stray_logged_ms;             /* when we last logged a question from a non-member */
     struct membership_response admission; /* the response that lets us in; index 0: none yet */
     char note[sizeof((struct membership_response *)NULL)->error_message]; /* see node_join_note */
 };
+
+static bool is_fresh(uint64_t at_ms)
+{
+    return at_ms != 0 && clock_ms() - at_ms < ASKER_FRESH_MS;
+}
 
 static void end(struct inquiry *inquiry)
 {
@@ -147,6 +155,13 @@ static void log_unanswered(struct asking *asking, const char *where, const struc
     node_changed(node);
 }
 
+static bool is_told_of_itself(const struct node *node)
+{
+    for (size_t i = 0; i < node->members.told_count; i++)
+        if (strcmp(node->members.told[i].self, node->self) == 0) return true;
+    return false;
+}
+
 static void on_dialed(struct dial *dial, struct link *link, int status)
 {
     struct inquiry *inquiry = dial->owner;
@@ -162,6 +177,8 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
+    question.is_healing =
+        node->phase == NODE_JOINING && node->options.may_heal && is_told_of_itself(node);
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);
@@ -257,8 +274,20 @@ static void on_response_joining(struct node *node, const char *where,
                    where, response->cluster_name, name);
         return;
     }
+    if (response->verdict == MEMBERSHIP_CONTRADICTS) {
+        node_fatal(node, 3,
+                   "the history in %s is not the cluster's, so this node keeps it and does not "
+                   "heal. %s. To give it up, move the directory away",
+                   node->options.dir->path, response->error_message);
+        return;
+    }
     if (response->members_count > 0) node_take_told(node, response);
     if (response->verdict == MEMBERSHIP_ADMITTED) asking->admission = *response;
+    /* Members that do not heal advise commands, which are not needed if another member does. */
+    if (response->verdict == MEMBERSHIP_HEALS)
+        asking->heals_ms = clock_ms();
+    else if (is_fresh(asking->heals_ms))
+        return;
     /* Prefer a member's explanation to one from a node that is not a member either. */
     if (response->index > 0 || asking->note[0] == '\0') note(asking, where, response);
 }
@@ -364,8 +393,8 @@ static int on_response(struct inquiry *inquiry, struct slice frame)
 
 /* ---- answering ---- */
 
-static void remember(struct asking *asking, const struct membership_question *question,
-                     uint64_t now_ms)
+static struct asker *remember(struct asking *asking, const struct membership_question *question,
+                              uint64_t now_ms)
 {
     struct asker *place = &asking->askers[0];
     struct slice name = self_name(question->self);
@@ -380,8 +409,24 @@ static void remember(struct asking *asking, const struct membership_question *qu
         if (asker->heard_ms < place->heard_ms) place = asker; /* free, or the oldest */
     }
     if (place->id != question->id) log_info("a node asks to be let in", "peer=%s", question->self);
-    *place = (struct asker){.id = question->id, .heard_ms = now_ms};
+    if (strcmp(place->self, question->self) != 0) *place = (struct asker){0};
+    place->id = question->id;
+    place->heard_ms = now_ms;
+    place->replacement.old = 0;
     snprintf(place->self, sizeof place->self, "%s", question->self);
+    return place;
+}
+
+/* A node that is admitted no longer asks. If it is removed at once, its id must not come back. */
+static void forget_admitted(struct node *node, uint64_t now_ms)
+{
+    for (size_t i = 0; i < ASKERS_MAX; i++) {
+        struct asker *asker = &node->asking->askers[i];
+        if (node_server(&node->raft.configuration_committed, asker->id) == NULL) continue;
+        asker->id = 0;
+        asker->replacement.count += asker->replacement.old != 0;
+        asker->replacement.done_ms = now_ms;
+    }
 }
 
 /* Before there is a list of members (index 0), answer with this node's peers line. */
@@ -468,7 +513,10 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     bool is_new = !cluster_id_is_set(question.cluster);
     bool may_come = response.index > 0 && !membership_is_too_old(&response, &question);
     if (is_new && response.verdict == MEMBERSHIP_WAIT && may_come) {
-        remember(inquiry->asking, &question, clock_ms());
+        struct asker *asker = remember(inquiry->asking, &question, clock_ms());
+        if (question.is_healing)
+            node_replace_judge(node, &asker->replacement, &question, &response);
+        if (response.verdict == MEMBERSHIP_CONTRADICTS) asker->id = 0;
     }
     if (response.verdict == MEMBERSHIP_FOREIGN) node_rival_asked(node, &question, &response);
     bool is_stray =
@@ -501,17 +549,32 @@ void node_on_ask(void *owner, struct link *link)
     if (!take_link(inquiry, link)) end(inquiry);
 }
 
+static bool is_asking(const struct asker *asker)
+{
+    return asker->id != 0 && is_fresh(asker->heard_ms);
+}
+
 const char *node_asker(const struct node *node, const char *name, uint64_t *id)
 {
-    uint64_t now_ms = clock_ms();
     for (size_t i = 0; i < ASKERS_MAX; i++) {
         const struct asker *asker = &node->asking->askers[i];
-        bool is_fresh = asker->heard_ms != 0 && now_ms - asker->heard_ms < ASKER_FRESH_MS;
-        if (!is_fresh || !slice_is(self_name(asker->self), name)) continue;
+        if (!is_asking(asker) || !slice_is(self_name(asker->self), name)) continue;
         *id = asker->id;
         return self_address(asker->self);
     }
     return NULL;
+}
+
+uint64_t node_successor(const struct node *node, uint64_t *old)
+{
+    for (size_t i = 0; i < ASKERS_MAX; i++) {
+        const struct asker *asker = &node->asking->askers[i];
+        *old = asker->replacement.old;
+        if (!is_asking(asker) || node_has_member(node, asker->id)) continue;
+        if (node_has_member(node, *old) && *old == node_silent_member(node, asker->self))
+            return asker->id;
+    }
+    return 0;
 }
 
 /* ---- let in ---- */
@@ -566,6 +629,7 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     if (node->phase != NODE_RUNNING) return;
     if (!is_lost && since_ms >= LEADER_ASKS_MS) ask_leader(node, now_ms);
     ask_refusing(node, now_ms);
+    forget_admitted(node, now_ms);
     node_rivals_tick(node, is_lost, now_ms);
 }
 

@@ -38,3 +38,5 @@ bool node_let_in(struct node *node);
 const char *node_join_note(const struct node *node);
 /* Returns the address of the node that asks to join under this name, and its id; or NULL. */
 const char *node_asker(const struct node *node, const char *name, uint64_t *id);
+/* Returns the id of a healing node that may now replace the member `*old`; or 0. */
+uint64_t node_successor(const struct node *node, uint64_t *old);

@@ -21,7 +21,7 @@
  *   - messages from other nodes, before raft sees them.
  *
  * node_change.c changes one more thing: it makes raft forget a change of the members that it
- * rejected.
+ * rejected. And swap.c changes a member's id, and what the leader knows of that member.
  *
  * In the guard, a message is always one of raft's. A gap means that the event store lacks events
  * which the log no longer has, so another node has to send them.

@@ -56,6 +56,8 @@ foreach(name simulation mutations scenarios marker_sync members nodes unfit firs
 endforeach()
 livetea_sim_test(status)
 target_link_libraries(test_status PRIVATE livetea_simulation)
+livetea_sim_test(replacing)
+target_link_libraries(test_replacing PRIVATE livetea_simulation)
 target_link_options(test_scenarios PRIVATE
     -Wl,--wrap=guard_send_commit,--wrap=raft_set_max_inflight_entries)
 target_link_options(test_troubles PRIVATE

@@ -1,0 +1,42 @@
+/* libraft cannot submit a list of its caller, but raft_assign submits raft's own. So the old member
+ * first becomes a spare with the new id there. */
+#include "cluster/raft/swap.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+
+struct raft_progress { /* what a leader knows of a member; the layout of libraft 0.22.1 */
+    unsigned short state, catch_up, features, capacity;
+    raft_index next_index, match_index;
+    raft_time sent_at, heard_at;
+    raft_index snapshot_index;
+    raft_time snapshot_sent_at;
+};
+
+int swap_member(struct raft *raft, struct raft_change *request, const struct raft_server *old,
+                struct raft_server successor, raft_change_cb on_changed)
+{
+    size_t place = (size_t)(old - raft->configuration.servers);
+    struct raft_server *server = &raft->configuration.servers[place], was = *old;
+    struct raft_progress *progress = &raft->leader_state.progress[place], had = *progress;
+    raft_index last = raft_last_index(raft);
+    char *address = mem_copy(successor.address, strlen(successor.address) + 1);
+    *server = (struct raft_server){.id = successor.id, .address = address, .role = RAFT_SPARE};
+    /* With a lower match_index, raft_assign would wait for it to catch up. */
+    *progress = (struct raft_progress){.next_index = last + 1,
+                                       .match_index = last,
+                                       .sent_at = UINT64_MAX,
+                                       .heard_at = UINT64_MAX,
+                                       .snapshot_sent_at = UINT64_MAX};
+    int role = was.role == RAFT_VOTER ? RAFT_VOTER : RAFT_STANDBY;
+    int rv = raft_assign(raft, request, successor.id, role, on_changed);
+    progress->match_index = 0;
+    bool is_taken = raft_last_index(raft) > last; /* then raft has freed its former list */
+    if (!is_taken) {
+        *server = was;
+        *progress = had;
+    }
+    mem_free(is_taken ? was.address : address);
+    return rv;
+}

@@ -1,0 +1,253 @@
+/* The members replace the id of a node that has lost its data: whom they admit, and when. */
+#include <stdio.h>
+#include <string.h>
+
+#include "nodes.h"
+
+enum { CHANCE_MS = 15 * 1000 }; /* for something that must not happen */
+
+static void begin(unsigned count)
+{
+    nodes_begin_healing(count, 16, 0);
+    nodes_write_many(0, 60, "before");
+    nodes_agree();
+}
+
+static unsigned leader(void)
+{
+    WAIT_FOR(nodes_leader() != NULL);
+    return nodes_leader()->place;
+}
+
+static uint64_t id_of(unsigned place)
+{
+    return cluster.computers[place].dir.raft_id;
+}
+
+static void empty(unsigned place)
+{
+    cluster.computers[place].joins = true;
+    nodes_boot_empty(place);
+}
+
+static bool is_ready(unsigned place)
+{
+    struct cluster_status status;
+    const struct computer *computer = &cluster.computers[place];
+    if (!computer->process.is_running)
+        fail_msg("%s ended: %s", computer->name, computer->last_words);
+    return computer_status(&cluster.computers[place], &status) && status.is_ready;
+}
+
+static bool says(unsigned place, const char *words)
+{
+    struct cluster_status status;
+    return computer_status(&cluster.computers[place], &status) &&
+           strstr(status.joining_note, words) != NULL;
+}
+
+static bool lists(unsigned place, uint64_t id)
+{
+    return node_server(&nodes_raft(place)->configuration, id) != NULL;
+}
+
+struct change {
+    struct change_request request; /* first */
+    bool has_response, is_done;
+};
+
+static void on_changed(struct change_request *request, const struct change_response *response)
+{
+    struct change *change = (struct change *)request;
+    change->has_response = true;
+    change->is_done = response->result == CHANGE_DONE;
+}
+
+static bool try_change(enum change_kind kind, unsigned about)
+{
+    static struct change change; /* may outlive a test that fails */
+    const struct computer *member = &cluster.computers[about];
+    change = (struct change){.request = {.kind = kind, .on_changed = on_changed}};
+    snprintf(change.request.name, sizeof change.request.name, "%s", member->name);
+    snprintf(change.request.address, sizeof change.request.address, "%s", member->address);
+    nodes_change(&cluster.computers[leader()], &change.request);
+    WAIT_FOR(change.has_response);
+    return change.is_done;
+}
+
+/* It has all events, and the cluster works with no vote to spare. */
+static void assert_votes(unsigned place)
+{
+    WAIT_FOR(is_ready(place) && nodes_are_ready());
+    assert_int_equal(nodes_raft(place)->configuration.n, cluster.count);
+    assert_int_equal(nodes_status(place).voters, cluster.count);
+    for (unsigned i = 0; i < cluster.count / 2; i++) {
+        unsigned other = leader() == place ? nodes_follower() : leader();
+        computer_kill(&cluster.computers[other], false);
+    }
+    assert_true(nodes_write_many(place, 1, "after") > 60);
+    nodes_agree();
+}
+
+/* ---- who heals ---- */
+
+static void an_emptied_leader_votes_again_under_a_new_id(void **state)
+{
+    begin(3);
+    unsigned place = leader();
+    uint64_t old = id_of(place);
+    empty(place);
+    assert_votes(place);
+    assert_false(lists(place, old));
+}
+
+static void a_stand_by_stays_one(void **state)
+{
+    begin(3);
+    unsigned place = nodes_add("tea-4");
+    nodes_start(place);
+    WAIT_FOR(try_change(CHANGE_ADD, place));
+    WAIT_FOR(is_ready(place));
+    empty(place);
+    WAIT_FOR(is_ready(place));
+    simulation_run(&cluster, 3000);
+    assert_int_equal(nodes_status(place).voters, 3);
+    assert_int_equal(nodes_status(place).members_count, 4);
+}
+
+static void two_of_five_heal(void **state)
+{
+    begin(5);
+    unsigned one = leader(), other = nodes_follower();
+    empty(one);
+    empty(other);
+    WAIT_FOR(is_ready(other));
+    assert_votes(one);
+}
+
+static void two_of_three_wait_for_a_person(void **state)
+{
+    begin(3);
+    unsigned kept = leader(), one = (kept + 1) % 3, other = (kept + 2) % 3;
+    empty(one);
+    empty(other);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(one, "livetea recover") && says(other, "livetea recover"));
+    assert_null(nodes_leader());
+}
+
+static void a_disk_that_keeps_nothing_is_delayed(void **state)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    empty(place);
+    WAIT_FOR(is_ready(place));
+    simulation_run(&cluster, 500);
+    empty(place);
+    WAIT_FOR(says(place, "lost its data 2 times"));
+    assert_votes(place);
+}
+
+static void another_machine_cannot_take_a_silent_members_name(void **state)
+{
+    begin(3);
+    unsigned silent = nodes_follower(), place = nodes_add(cluster.computers[silent].name);
+    nodes_stop(silent);
+    nodes_start(place);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(place, "There already is a member"));
+}
+
+static void members_that_must_not_heal_advise_commands(void **state)
+{
+    nodes_begin(3, 16);
+    unsigned place = nodes_follower();
+    cluster.may_heal = true;
+    empty(place);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(place, "members remove"));
+}
+
+/* ---- interruptions ---- */
+
+enum moment { ASKED, APPENDED, COMMITTED, ADMITTED, HAS_LOG, MOMENTS };
+enum blow { KILL_LEADER, KILL_NEWCOMER, KILL_ALL, EMPTY_AGAIN, BLOWS };
+
+static void heal_until(unsigned place, enum moment moment)
+{
+    const struct computer *computer = &cluster.computers[place];
+    unsigned head = leader();
+    uint64_t old = id_of(place);
+    empty(place);
+    WAIT_FOR(says(place, "The members"));
+    WAIT_FOR(moment < APPENDED || !lists(head, old));
+    WAIT_FOR(moment < COMMITTED || nodes_raft(head)->configuration_uncommitted_index == 0);
+    WAIT_FOR(moment < ADMITTED || computer->dir.state == DATA_DIR_FORMED);
+    WAIT_FOR(moment < HAS_LOG || computer->dir.has_begun);
+}
+
+static void strike(unsigned place, enum blow blow)
+{
+    if (blow == KILL_LEADER) nodes_boot(leader());
+    if (blow == KILL_NEWCOMER) nodes_boot(place);
+    if (blow == EMPTY_AGAIN) empty(place);
+    for (unsigned i = 0; blow == KILL_ALL && i < cluster.count; i++)
+        nodes_boot(i);
+}
+
+static void healing_survives_a_power_loss_at_each_step(void **state)
+{
+    for (unsigned i = 0; i < MOMENTS * BLOWS; i++) {
+        if (i > 0) nodes_end(NULL);
+        begin(3);
+        unsigned place = nodes_follower();
+        heal_until(place, (enum moment)(i / BLOWS));
+        strike(place, (enum blow)(i % BLOWS));
+        assert_votes(place);
+    }
+}
+
+/* The leader and the new id would be a majority of the new list, but not of the old one. */
+static void the_new_id_does_not_help_to_commit_its_own_admission(void **state)
+{
+    begin(3);
+    unsigned head = leader(), place = (head + 1) % 3, third = (head + 2) % 3;
+    heal_until(place, APPENDED);
+    computer_kill(&cluster.computers[third], true);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(nodes_status(place).is_joining);
+    nodes_start(third);
+    assert_votes(place);
+}
+
+/* ---- removed nodes ---- */
+
+static void a_node_that_is_emptied_after_its_removal_waits(void **state)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    WAIT_FOR(try_change(CHANGE_REMOVE, place));
+    empty(place);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(place, "members add"));
+    assert_int_equal(nodes_status(leader()).members_count, 2);
+}
+
+int main(int argc, char **argv)
+{
+#define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
+    const struct CMUnitTest tests[] = {
+        TEST(an_emptied_leader_votes_again_under_a_new_id),
+        TEST(a_stand_by_stays_one),
+        TEST(two_of_five_heal),
+        TEST(two_of_three_wait_for_a_person),
+        TEST(a_disk_that_keeps_nothing_is_delayed),
+        TEST(another_machine_cannot_take_a_silent_members_name),
+        TEST(members_that_must_not_heal_advise_commands),
+        TEST(healing_survives_a_power_loss_at_each_step),
+        TEST(the_new_id_does_not_help_to_commit_its_own_admission),
+        TEST(a_node_that_is_emptied_after_its_removal_waits),
+    };
+    if (argc > 1) cmocka_set_test_filter(argv[1]);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
