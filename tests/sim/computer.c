@@ -17,6 +17,7 @@
 #include "users.h"
 
 enum { SECOND_MS = 1000, MIB = 1024 * 1024 };
+enum { RESTARTS = -2 }; /* in place of an exit code: the node starts again inside its process */
 
 static struct computer *computer_of(struct process *process)
 {
@@ -161,7 +162,13 @@ static void stop(void *argument);
 static void on_removed(void *owner)
 {
     struct computer *computer = owner;
-    computer->is_removed = true;
+    computer->is_removed = computer->must_end = true;
+    process_call(&computer->process, 0, stop, computer);
+}
+
+static void on_restart(void *owner)
+{
+    struct computer *computer = owner;
     process_call(&computer->process, 0, stop, computer);
 }
 
@@ -225,6 +232,28 @@ static void must(int rv, const struct errmsg *errmsg)
     if (rv != 0) process_exit(is_useless ? 3 : 1, errmsg->text);
 }
 
+static void must_read(struct computer *computer, int rv, const struct errmsg *found)
+{
+    struct errmsg errmsg = {.text = ""};
+    if (rv == ERR_DATA && computer->dir.rejoin.is_possible) {
+        must(rejoin_begin(&computer->dir, false, found->text, &errmsg), &errmsg);
+        process_exit(RESTARTS, found->text);
+    }
+    must(rv, found);
+}
+
+static void open_directory(struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    struct errmsg errmsg = {.text = ""};
+    const struct rejoin_options options = {.path = computer->path,
+                                           .node = computer->name,
+                                           .may_heal = simulation->may_heal,
+                                           .has_others =
+                                               computer->joins || simulation->founders > 1};
+    must(rejoin_open(&computer->dir, &options, &errmsg), &errmsg);
+}
+
 static void open_store(struct computer *computer, struct event_meta *meta)
 {
     const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX,
@@ -234,14 +263,14 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     char path[256];
     data_dir_path(&computer->dir, "history", path, sizeof path);
     const struct event_store_options options = {.dir = path, .map_bytes = 64 << 20};
-    must(event_store_open(&computer->store, &options, &errmsg), &errmsg);
+    must_read(computer, event_store_open(&computer->store, &options, &errmsg), &errmsg);
     enum data_dir_state state = computer->dir.state;
     bool is_new = state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING;
     if (!is_new) must(event_store_bind(computer->store, computer->dir.cluster, &errmsg), &errmsg);
     chat_init(&computer->chat, &limits);
     dedup_close(&computer->chat.window);
     dedup_init(&computer->chat.window, computer->simulation->window);
-    must(event_store_restore(computer->store, &computer->chat, &errmsg), &errmsg);
+    must_read(computer, event_store_restore(computer->store, &computer->chat, &errmsg), &errmsg);
     must(event_reader_open(&computer->reader, computer->store, &errmsg), &errmsg);
     event_store_meta(computer->store, meta);
     read_history(computer);
@@ -280,7 +309,7 @@ static void start(void *argument)
     if (simulation->has_files)
         snprintf(computer->file_disk.dir, sizeof computer->file_disk.dir, "%s/files",
                  computer->path);
-    must(data_dir_open(&computer->dir, computer->path, computer->name, &errmsg), &errmsg);
+    open_directory(computer);
     open_store(computer, &meta);
     computer->markers = markers_new();
     if (computer->joins) write_join_line(computer);
@@ -296,6 +325,7 @@ static void start(void *argument)
                     .on_change = on_change,
                     .on_cluster_event = on_cluster_event,
                     .on_removed = on_removed,
+                    .on_restart = on_restart,
                     .on_file_link = computer_on_file_link,
                     .on_fatal = on_fatal},
         .chat = &computer->chat,
@@ -384,6 +414,12 @@ static void check_exit(const struct computer *computer)
 static void on_ended(struct process *process, int exit_code, const char *error_message)
 {
     struct computer *computer = computer_of(process);
+    if (exit_code == RESTARTS) {
+        computer->restarts++;
+        clean_up(computer, false, false);
+        computer_start(computer);
+        return;
+    }
     computer->exit_code = exit_code;
     snprintf(computer->last_words, sizeof computer->last_words, "%s", error_message);
     computer->simulation->exits++;
@@ -428,7 +464,7 @@ bool computer_start(struct computer *computer)
     if (computer->process.is_running) return true;
     trace(computer->process.schedule, "---- start %s", computer->name);
     computer->is_in_entry = computer->is_removed = computer->is_stopping = false;
-    computer->file_disk.has_struck = false;
+    computer->must_end = computer->file_disk.has_struck = false;
     computer->responded = NULL;
     computer->committed = 0;
     computer->saved_date[0] = '\0';
@@ -437,7 +473,8 @@ bool computer_start(struct computer *computer)
     snprintf(computer->boot_id, sizeof computer->boot_id, "%016x%016x", computer->place + 1,
              computer->boots);
     process_begin(&computer->process);
-    return process_run(&computer->process, start, computer);
+    process_run(&computer->process, start, computer);
+    return computer->process.is_running;
 }
 
 void computer_kill(struct computer *computer, bool is_power_loss)
@@ -456,7 +493,7 @@ static void on_stopped(void *owner)
     struct errmsg errmsg;
     if (computer->is_storing) append(computer, &errmsg);
     computer->is_storing = false;
-    process_exit(0, "stopped");
+    process_exit(computer->must_end ? 0 : RESTARTS, "stopped");
 }
 
 static void stop(void *argument)
@@ -470,6 +507,7 @@ static void stop(void *argument)
 
 void computer_stop(struct computer *computer)
 {
+    computer->must_end = true;
     computer_run(computer, stop, computer);
 }
 

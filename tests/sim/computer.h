@@ -28,9 +28,10 @@ struct computer {
     struct raft_disk disk;
     struct file_disk file_disk;
     struct directory_copy copy;
-    unsigned boots; /* how often it has lost power */
-    bool is_odd;    /* somebody has touched its directory */
-    int exit_code;  /* of the last process: -1 if it was killed */
+    unsigned boots;    /* how often it has lost power */
+    unsigned restarts; /* of its node inside a process */
+    bool is_odd;       /* somebody has touched its directory */
+    int exit_code;     /* of the last process: -1 if it was killed */
     char last_words[1024];
 
     unsigned told[CLUSTER_OTHER_HISTORY + 1]; /* cluster events by kind */
@@ -76,6 +77,7 @@ struct computer {
     uint64_t marked;    /* node_raft_durable that the store has */
     uint64_t committed; /* raft's commit index */
     bool is_storing, is_in_entry, is_removed, is_stopping;
+    bool must_end;                            /* otherwise a node that has stopped starts again */
     struct taken *responded, **answered_last; /* in this entry */
 };
 

@@ -21,7 +21,7 @@ enum {
 
 static const char *path_of(char path[256], const struct computer *computer)
 {
-    snprintf(path, 256, "%s/" CHECKPOINT_FILE, computer->path);
+    snprintf(path, 256, "%.200s/" CHECKPOINT_FILE, computer->dir.path);
     return path;
 }
 

@@ -71,6 +71,8 @@ void disk_log_clear(struct disk_log *log)
 void disk_log_copy(struct disk_log *to, const struct disk_log *from)
 {
     disk_log_clear(to);
+    to->id = from->id;
+    to->is_damaged = from->is_damaged;
     to->term = from->term;
     to->vote = from->vote;
     for (size_t i = 0; i < from->count; i++)

@@ -23,6 +23,8 @@ struct disk_snapshot {
 };
 
 struct disk_log {
+    raft_id id;      /* of the member that has written it; 0: none has */
+    bool is_damaged; /* a checksum is wrong, so raft cannot load it */
     raft_term term;
     raft_id vote;
     struct disk_entry *entries;

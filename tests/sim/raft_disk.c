@@ -1,7 +1,9 @@
 #include "raft_disk.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include <raft/uv.h>
 #include <utlist.h>
@@ -289,6 +291,7 @@ static void on_check(uv_check_t *check)
 
 static int do_init(struct raft_io *io, raft_id id, const char *address)
 {
+    disk_of(io)->log.id = id;
     return 0;
 }
 
@@ -298,6 +301,7 @@ static int do_load(struct raft_io *io, raft_term *term, raft_id *vote,
 {
     struct raft_disk *disk = disk_of(io);
     size_t bytes = 0;
+    if (disk->log.is_damaged) return RAFT_CORRUPT;
     /* Old entries that a snapshot has replaced may be left: the process ended in between. */
     if (disk_log_last(&disk->log) < disk->log.snapshot.index || disk->log.count == 0) {
         disk_log_cut(&disk->log, 1);
@@ -521,6 +525,10 @@ int raft_uv_init(struct raft_io *io, uv_loop_t *loop, const char *dir,
                  struct raft_uv_transport *transport)
 {
     struct raft_disk *disk = loop_process(loop)->disk;
+    /* An empty file stands for the log, so that a node can delete it. */
+    char path[512];
+    snprintf(path, sizeof path, "%s/simulated", dir);
+    if (mknod(path, S_IFREG | 0600, 0) == 0) disk_log_clear(&disk->log);
     disk->io = io;
     *io = (struct raft_io){.version = 2,
                            .capacity = 60000,
