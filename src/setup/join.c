@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "cluster/members/peer_progress.h"
 #include "cluster/members/redeem.h"
 #include "config/settings.h"
 #include "setup/addresses.h"
@@ -36,6 +37,36 @@ bool join_was_used(const char *folder, const char *token)
     snprintf(path, sizeof path, "%s/used-token", folder);
     LOCAL_BUF(used, JOIN_TOKEN_MAX);
     return file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
+}
+
+static bool has_secret(const char *path, const struct join_token *token)
+{
+    struct secret secret;
+    bool is_right =
+        secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
+    crypto_forget(&secret, sizeof secret);
+    return is_right;
+}
+
+bool join_restores_secret(const char *data_dir, const struct join_token *token,
+                          const char *secret_file)
+{
+    char path[PATH_MAX];
+    uint8_t cluster[16] = {0};
+    struct peer_progress members;
+    struct file_identity file;
+    LOCAL_BUF(text, PEER_PROGRESS_FILE_MAX);
+    snprintf(path, sizeof path, "%s/MEMBERS", data_dir);
+    if (has_secret(secret_file, token) || file_load(path, &text, NULL) != 0) return false;
+    for (struct slice lines = buf_slice(&text); lines.len > 0;) {
+        struct slice line = slice_cut(&lines, '\n');
+        if (slice_take(&line, "cluster ")) (void)slice_to_bytes(line, cluster, sizeof cluster);
+    }
+    (void)peer_progress_decode(&members, buf_slice(&text), cluster, &file);
+    for (size_t i = 0; i < members.count; i++)
+        if (join_issuer(cluster, members.entries[i].id) == join_ticket_read(token->ticket).issuer)
+            return true;
+    return false;
 }
 
 /* ---- for `livetea serve` ---- */
@@ -69,7 +100,6 @@ static int check_secret_file(bool *must_write, const struct config *config,
                              const struct join_token *token, struct errmsg *errmsg)
 {
     const char *path = config->node.secret_file;
-    struct secret secret;
     *must_write =
         config_source_of(config, "node.secret_file") == CONFIG_DEFAULT || access(path, F_OK) != 0;
     /* Try it now, because a failure after the token is used would need another token. */
@@ -78,10 +108,7 @@ static int check_secret_file(bool *must_write, const struct config *config,
     if (*must_write && file_replace(test, slice_of("")) == 0 && unlink(test) == 0) return 0;
     if (*must_write)
         return errmsg_fail(errmsg, ERR_CONFIG, "%s cannot be written: %s", path, strerror(errno));
-    bool is_right =
-        secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
-    crypto_forget(&secret, sizeof secret);
-    if (is_right) return 0;
+    if (has_secret(path, token)) return 0;
     return errmsg_fail(errmsg, ERR_CONFIG,
                        "%s is not the secret of the token's cluster. Remove node.secret_file",
                        path);
@@ -126,10 +153,14 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     const char *path = config->node.data_dir;
     char folder[CONFIG_PATH_MAX + 16];
     struct data_dir dir;
+    struct join_token token;
     snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
     if (join_was_used(folder, config->cluster.join_token)) return 0;
-    if (data_dir_is_used(path, NULL)) {
-        if (access(folder, F_OK) == 0) return 0; /* it has joined with an earlier token */
+    (void)join_token_read(&token, slice_from(config->cluster.join_token));
+    bool is_used = data_dir_is_used(path, NULL);
+    bool has_joined = is_used && access(folder, F_OK) == 0; /* with an earlier token */
+    if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
+        if (has_joined) return 0;
         return errmsg_fail(
             errmsg, ERR_CONFIG,
             "%s belongs to a cluster already, and a join token needs an empty directory. "
@@ -145,5 +176,6 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     if (rv == 0) rv = data_dir_sync(&dir, errmsg);
     if (bytes.len > 0) crypto_forget(bytes.at, bytes.len);
     data_dir_close(&dir);
-    return rv;
+    /* A token that was left in the settings may be older than the secret. */
+    return has_joined && access(config->node.secret_file, F_OK) == 0 ? 0 : rv;
 }

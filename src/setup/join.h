@@ -15,6 +15,11 @@ int join_own_address(char out[ADDRESS_MAX + 1], const struct join_token *token, 
 /* Is this the token in the folder's file `used-token`? A used token is safe to keep. */
 bool join_was_used(const char *folder, const char *token);
 
+/* Does the directory know the token's issuer as a member, while `secret_file` lacks their secret?
+ * Then the token may be used although the directory has data. */
+bool join_restores_secret(const char *data_dir, const struct join_token *token,
+                          const char *secret_file);
+
 /* Uses cluster.join_token, unless an earlier start has, and saves the welcome. Load the settings
  * again afterwards. Returns 0, ERR_IO or ERR_FULL if another start may succeed, or another code. */
 int join_before_serving(const struct config *config, struct errmsg *errmsg);

@@ -266,7 +266,8 @@ static bool use_token(struct setup *setup)
     char self[SELF_SIZE];
     struct welcome welcome;
     struct errmsg errmsg;
-    if (data_dir_is_used(data_dir_of(setup), NULL)) {
+    if (data_dir_is_used(data_dir_of(setup), NULL) &&
+        !join_restores_secret(data_dir_of(setup), &setup->token, SECRET_SHARED_FILE)) {
         return setup_fail(setup,
                           "this machine has a chat's data already. To join with the token, run "
                           "`systemctl stop livetea`, move %s away, and run setup again.",

@@ -170,3 +170,28 @@ test('a mistake on the new node does not use the token up', limit, async () => {
   await join(5, token);
   await until('it votes', async () => (await first.member('tea-5'))?.role === 'voter', 30_000);
 });
+
+/* Deletes a file of a stopped member's directory, and starts the member with a new token. */
+async function loseAndInvite(node, file) {
+  const id = () => fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8').match(/^id .*/m)[0];
+  const before = id(), other = cluster.up.find(one => one !== node);
+  await node.stop();
+  fs.rmSync(path.join(node.dataDir, file), { recursive: true });
+  await until('it is away', async () => (await other.member(node.name)).state === 'away');
+  const token = await invite(other);
+  await assertRefused(token, /is a member already/, { more: ['--node-name', node.name] });
+  await node.start(['--cluster-join-token', token]).ready();
+  await votersAre(cluster, 'tea-1 tea-2 tea-3 tea-5');
+  await node.post('lobby', 'back again');
+  await cluster.level();
+  assert.deepEqual(differences({ back: await node.events(), other: await other.events() }), []);
+  return { hasNewId: id() !== before };
+}
+
+test('a token brings back a member that has lost its whole directory', limit, async () => {
+  assert.deepEqual(await loseAndInvite(cluster.nodes[1], '.'), { hasNewId: true });
+});
+
+test('a token brings back a member that has lost only the secret', limit, async () => {
+  assert.deepEqual(await loseAndInvite(cluster.nodes[1], 'secret'), { hasNewId: false });
+});
