@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "base/wire.h"
 #include "cluster/members/node_replace.h"
 #include "cluster/net/dial_error.h"
@@ -24,6 +25,7 @@ enum {
     FORMING_SOON_MS = 30 * 1000,       /* until a forming node asks more rarely */
     FORMING_RARELY_MS = 15 * 1000,     /* between two of these later questions */
     LEADER_ASKS_MS = 5000,             /* between two questions of a leader, or to it */
+    SCRIPT_MS = 10 * 60 * 1000,        /* see expects_to_be_added */
     STRAY_LOG_MS = 30 * 1000           /* between two log lines about questions from non-members */
 };
 
@@ -155,11 +157,13 @@ static void log_unanswered(struct asking *asking, const char *where, const struc
     node_changed(node);
 }
 
-static bool is_told_of_itself(const struct node *node)
+static void add_former_life(const struct node *node, struct membership_question *question)
 {
-    for (size_t i = 0; i < node->members.told_count; i++)
-        if (strcmp(node->members.told[i].self, node->self) == 0) return true;
-    return false;
+    const struct former_life *former = node_former_life(node);
+    question->is_healing = former != NULL;
+    if (former == NULL || node->options.dir->rejoin.was_empty) return;
+    question->former = (struct former_history){.number = former->number, .digest = former->digest};
+    memcpy(question->former.cluster, former->cluster, sizeof former->cluster);
 }
 
 static void on_dialed(struct dial *dial, struct link *link, int status)
@@ -177,8 +181,7 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
-    question.is_healing =
-        node->phase == NODE_JOINING && node->options.may_heal && is_told_of_itself(node);
+    add_former_life(node, &question);
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);
@@ -190,6 +193,7 @@ static void ask_one(struct asking *asking, const char *address)
 {
     struct inquiry *other;
     if (strcmp(address, asking->node->options.advertise) == 0) return;
+    if (node_rejoin_is_delayed(asking->node)) return;
     DL_FOREACH(asking->inquiries, other) {
         if (other->is_ours && strcmp(other->where, address) == 0) return;
     }
@@ -210,6 +214,13 @@ static void ask_all(struct node *node, uint64_t now_ms)
     }
     for (size_t i = 0; i < members_count; i++)
         ask_one(asking, members[i].address);
+    for (size_t i = 0; node->heartbeats.count == 0 && i < node->options.peers_count; i++)
+        ask_one(asking, node->options.peers[i].address);
+    for (struct slice rest = slice_from(node->options.dir->rejoin.former.voters); rest.len > 0;) {
+        char address[ADDRESS_MAX + 1];
+        text_copy(address, sizeof address, slice_cut(&rest, ' '));
+        ask_one(asking, address);
+    }
     for (size_t i = 0; i < node->members.told_count; i++)
         ask_one(asking, self_address(node->members.told[i].self));
     for (size_t i = 0; i < node->heartbeats.count; i++)
@@ -278,7 +289,7 @@ static void on_response_joining(struct node *node, const char *where,
         node_fatal(node, 3,
                    "the history in %s is not the cluster's, so this node keeps it and does not "
                    "heal. %s. To give it up, move the directory away",
-                   node->options.dir->path, response->error_message);
+                   node->options.dir->rejoin.path, response->error_message);
         return;
     }
     if (response->members_count > 0) node_take_told(node, response);
@@ -353,6 +364,27 @@ static void ask_moved(struct node *node, const struct membership_response *respo
     }
 }
 
+/* An operator's script may run `members remove` and `members add` for an emptied node that has
+ * healed meanwhile. So that node asks again, and only `members add` lets it in. */
+static bool expects_to_be_added(const struct node *node)
+{
+    const struct rejoin *rejoin = &node->options.dir->rejoin;
+    bool is_recent =
+        rejoin->step != REJOIN_NONE || clock_wall_ms() - rejoin->done_at_ms < SCRIPT_MS;
+    return rejoin->was_empty && is_recent && node->founding.founders_count == 0;
+}
+
+static void on_unlisted(struct node *node, const struct membership_response *response)
+{
+    bool may_heal = node->options.dir->rejoin.is_possible && !node->members.is_removed;
+    if (may_heal && membership_lists(response, node->self))
+        node_damaged(node, "its data is a copy from before it last joined");
+    else if (may_heal && expects_to_be_added(node))
+        node_damaged(node, "it was removed just after it had lost its data");
+    else
+        node_was_removed(node);
+}
+
 static void on_response_member(struct node *node, const char *where,
                                const struct membership_response *response)
 {
@@ -374,7 +406,7 @@ static void on_response_member(struct node *node, const char *where,
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
     if (response->verdict == MEMBERSHIP_ADMITTED && is_lost) node_take_told(node, response);
     if (response->verdict == MEMBERSHIP_REMOVED && response->index > node_joined(node))
-        node_was_removed(node);
+        on_unlisted(node, response);
 }
 
 static int on_response(struct inquiry *inquiry, struct slice frame)
@@ -383,6 +415,7 @@ static int on_response(struct inquiry *inquiry, struct slice frame)
     struct membership_response response;
     int rv = membership_response_decode(&response, frame);
     if (rv != 0) return rv;
+    if (node->is_silent || node_rejoin_if_emptied(node, &response)) return 0;
     inquiry->asking->responded_ms = clock_ms();
     inquiry->asking->silent_ms = 0;
     if (node->phase == NODE_JOINING) on_response_joining(node, inquiry->where, &response);
@@ -490,10 +523,11 @@ static void check_forgotten(struct node *node, const struct membership_question 
 }
 
 /* All founders that this node knows may have been replaced. But if it is on the list of a cluster's
- * members, these ask it, and it can ask them. */
+ * members, these ask it, and it can ask them. A node that has lost its data may know nobody. */
 static void ask_back(struct node *node, const struct membership_question *question)
 {
-    if (node->phase == NODE_FORMING && question->joined > 0)
+    bool knows_nobody = node->options.may_heal && node->heartbeats.count == 0;
+    if ((node->phase == NODE_FORMING || knows_nobody) && question->joined > 0)
         ask_one(node->asking, self_address(question->self));
 }
 
@@ -585,6 +619,10 @@ bool node_let_in(struct node *node)
     struct data_dir *dir = node->options.dir;
     struct errmsg errmsg;
     if (admission->index == 0) return false;
+    if (node_former_life(node) != NULL) {
+        node_rejoin_admitted(node, admission);
+        return false;
+    }
     memcpy(dir->cluster, admission->cluster, sizeof dir->cluster);
     dir->joined = admission->index;
     /* Mark the directory last, when everything else is done. */

@@ -3,7 +3,8 @@
  *
  * These nodes ask:
  *
- *   joining     every ASK_EVERY_MS, all addresses of cluster.join and all members it has learned of
+ *   joining     every ASK_EVERY_MS, all addresses of cluster.join and all members that it knows.
+ *               A healing node also asks its peers, its former voters, and members that ask it.
  *   leaderless  a member that has heard no leader for some time asks the same way, as it may have
  *               been removed
  *   forming     the founders to which there is no link, and the members of a formed cluster that

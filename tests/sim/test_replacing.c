@@ -233,6 +233,97 @@ static void a_node_that_is_emptied_after_its_removal_waits(void **state)
     assert_int_equal(nodes_status(leader()).members_count, 2);
 }
 
+static void a_node_that_is_removed_halfway_waits_until_it_is_added(void **state)
+{
+    for (unsigned moment = ASKED; moment <= MOMENTS; moment++) {
+        if (moment > ASKED) nodes_end(NULL);
+        begin(3);
+        unsigned place = nodes_follower();
+        heal_until(place, (enum moment)moment);
+        WAIT_FOR(moment < MOMENTS || cluster.computers[place].dir.rejoin.step == REJOIN_NONE);
+        WAIT_FOR(try_change(CHANGE_REMOVE, place));
+        simulation_run(&cluster, CHANCE_MS);
+        assert_true(says(place, "was removed"));
+        assert_int_equal(nodes_status(leader()).members_count, 2);
+        WAIT_FOR(try_change(CHANGE_ADD, place));
+        WAIT_FOR(try_change(CHANGE_PROMOTE, place));
+        assert_votes(place);
+    }
+}
+
+static void start_damaged(unsigned place)
+{
+    cluster.computers[place].disk.log.is_damaged = true;
+    nodes_start(place);
+}
+
+static void a_node_that_is_damaged_after_its_removal_keeps_its_data(void **state)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    nodes_stop(place);
+    WAIT_FOR(try_change(CHANGE_REMOVE, place));
+    start_damaged(place);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(place, "was removed"));
+    nodes_stop(place);
+    nodes_verify(place, 60);
+}
+
+/* ---- former lives ---- */
+
+static void an_image_from_before_a_healing_heals_again(void **state)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    nodes_take_image(place);
+    empty(place);
+    WAIT_FOR(is_ready(place));
+    nodes_boot_image(place);
+    assert_votes(place);
+}
+
+/* Two machines go back to their images and write `others` messages. The third is damaged. */
+static void assert_refused(unsigned others, const char *words)
+{
+    begin(3);
+    nodes_take_image(0);
+    nodes_take_image(1);
+    nodes_reach(nodes_write_many(2, 10, "only the third keeps this"));
+    nodes_stop(2);
+    nodes_boot_image(0);
+    nodes_boot_image(1);
+    nodes_write_many(leader(), others, "another history");
+    start_damaged(2);
+    assert_int_equal(nodes_exit(2), 3);
+    assert_non_null(strstr(cluster.computers[2].last_words, words));
+    nodes_verify(2, 70);
+}
+
+static void a_history_that_is_ahead_is_kept(void **state)
+{
+    assert_refused(0, "It has 70 events, but the cluster has only 60");
+}
+
+static void a_history_that_differs_is_kept(void **state)
+{
+    assert_refused(20, "Its event 70 is a different one");
+}
+
+static void the_history_of_another_cluster_is_kept(void **state)
+{
+    begin(3);
+    for (unsigned i = 0; i < 3; i++)
+        nodes_stop(i);
+    computer_empty(&cluster.computers[0]);
+    nodes_fill(0, 5);
+    nodes_start(0);
+    start_damaged(2);
+    assert_int_equal(nodes_exit(2), 3);
+    assert_non_null(strstr(cluster.computers[2].last_words, "It belongs to another cluster"));
+    nodes_verify(2, 60);
+}
+
 int main(int argc, char **argv)
 {
 #define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
@@ -247,6 +338,12 @@ int main(int argc, char **argv)
         TEST(healing_survives_a_power_loss_at_each_step),
         TEST(the_new_id_does_not_help_to_commit_its_own_admission),
         TEST(a_node_that_is_emptied_after_its_removal_waits),
+        TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
+        TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
+        TEST(an_image_from_before_a_healing_heals_again),
+        TEST(a_history_that_is_ahead_is_kept),
+        TEST(a_history_that_differs_is_kept),
+        TEST(the_history_of_another_cluster_is_kept),
     };
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
