@@ -67,6 +67,20 @@ static void a_question_arrives_as_it_was_asked(void **state)
     assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)), 0);
 }
 
+static void a_healing_node_only_appends_to_its_question(void **state)
+{
+    (void)state;
+    struct membership_question question = a_question(), heard;
+    question.is_healing = true;
+    memset(&question.former, 9, sizeof question.former);
+    membership_question_encode(&buf, &question);
+    assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)), 0);
+    assert_true(heard.is_healing);
+    assert_memory_equal(&heard.former, &question.former, sizeof heard.former);
+    assert_int_equal(membership_question_decode(&heard, slice_make(buf.at, buf.len - 40)), 0);
+    assert_false(heard.is_healing);
+}
+
 static void an_answer_arrives_as_it_was_given(void **state)
 {
     (void)state;
@@ -150,7 +164,7 @@ static void flipped_bytes_do_no_harm(void **state)
             if (membership_response_decode(&told, slice_make(buf.at + first, buf.len - first)) ==
                 0) {
                 assert_true(told.members_count <= MEMBERS_MAX &&
-                            told.verdict <= MEMBERSHIP_FOREIGN);
+                            told.verdict <= MEMBERSHIP_CONTRADICTS);
                 for (size_t i = 0; i < told.members_count; i++)
                     assert_true(strlen(told.members[i].self) < SELF_SIZE);
             }
@@ -229,6 +243,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
     const struct CMUnitTest tests[] = {
         TEST(a_question_arrives_as_it_was_asked),
+        TEST(a_healing_node_only_appends_to_its_question),
         TEST(an_answer_arrives_as_it_was_given),
         TEST(cut_at_any_byte_it_is_none),
         TEST(what_is_no_line_of_text_is_refused),
