@@ -199,6 +199,8 @@ static void tick_running(struct node *node, uint64_t now_ms)
     node_fitness_tick(node, now_ms);
     node_gap_tick(node, now_ms);
     node_markers_tick(node, now_ms);
+    node_digests_tick(node, now_ms);
+    node_rollback_tick(node, now_ms);
     node_history_tick(node, now_ms);
     node_wipe_tick(node, now_ms);
     node_files_tick(node, now_ms);

@@ -88,8 +88,22 @@ void node_member_self(char out[SELF_SIZE], const struct node *node,
         snprintf(out, SELF_SIZE, "%s", server->id == node->id ? node->self : server->address);
 }
 
+bool node_is_told_more(const struct node *node)
+{
+    return node->members.told_index > node->raft.configuration_committed_index;
+}
+
+const struct listed_member *node_told(const struct node *node, uint64_t id)
+{
+    for (size_t i = 0; i < node->members.told_count; i++)
+        if (node->members.told[i].id == id) return &node->members.told[i];
+    return NULL;
+}
+
 bool node_votes(const struct node *node, uint64_t id)
 {
+    const struct listed_member *told = node_told(node, id);
+    if (node_is_told_more(node)) return told != NULL && told->role == RAFT_VOTER;
     const struct raft_server *server = node_server(&node->raft.configuration, id);
     return server != NULL && server->role == RAFT_VOTER;
 }

@@ -35,6 +35,8 @@
 #include "cluster/health/node_rivals.h"
 #include "cluster/members/node_bootstrap.h"
 #include "cluster/members/node_change_request.h"
+#include "cluster/members/node_digests.h"
+#include "cluster/members/node_history.h"
 #include "cluster/members/node_members.h"
 #include "cluster/members/node_rejoin.h"
 #include "cluster/members/node_rollback.h"
@@ -88,7 +90,8 @@ struct node {
     struct failover_timer failover;             /* node_failover.c */
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
-    struct history history;                     /* node_rollback.c */
+    struct history history;                     /* node_history.c */
+    struct rollback rollback;                   /* node_rollback.c */
     struct healings healings;                   /* node_healing.c */
     struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */
@@ -166,6 +169,10 @@ const struct raft_server *node_server(const struct raft_configuration *list, uin
 /* Writes a member's name=host:port, with its current address. */
 void node_member_self(char out[SELF_SIZE], const struct node *node,
                       const struct raft_server *server);
+/* Has another node told this one of a newer list of members than raft has (node_take_newer)? */
+bool node_is_told_more(const struct node *node);
+/* Returns NULL if the list from another node does not have the id. */
+const struct listed_member *node_told(const struct node *node, uint64_t id);
 /* Is it a voter in the newest list of members? */
 bool node_votes(const struct node *node, uint64_t id);
 

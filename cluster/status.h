@@ -130,6 +130,7 @@ struct cluster_status {
     bool is_disk_full, is_map_full; /* of this node, as in struct member_status */
     /* The member at whose address a new cluster has replaced this one; empty: none. */
     char superseded_by[NODE_NAME_MAX + 1];
+    bool is_old; /* this node knows that its data is out of date, and serves no reads */
     /* Nodes of another cluster that count this node as a member. */
     char rivals[MEMBERS_MAX][NODE_NAME_MAX + 1];
     size_t rivals_count;

@@ -41,7 +41,7 @@ enum { /* flags; release 0.2.0 ignores those after HEARTBEAT_COPIED */
        HEARTBEAT_READY = 1,
        HEARTBEAT_CATCHING_UP = 2,
        HEARTBEAT_DISK_FULL = 4, /* no room for anything new, on the disk or in the map */
-       HEARTBEAT_COPIED = 8,
+       HEARTBEAT_COPIED = 8,    /* its data may be an old copy: members/node_rollback.h */
        HEARTBEAT_MAP_LOW = 16,
        HEARTBEAT_MAP_FULL = 32,
        HEARTBEAT_DISK_SLOW = 64,
@@ -106,6 +106,9 @@ struct neighbour { /* what we know of another node */
     } compared;
     uint64_t first_raft_ms;    /* clock_ms of its first raft message before a heartbeat; 0 = none */
     uint64_t asked_ms;         /* clock_ms of our last question about a rejected link; 0 = none */
+    uint64_t listed_ms;        /* clock_ms of its last response with its members; 0 = none */
+    uint64_t refuses_ms;       /* clock_ms since when it lists us at another address; 0 = not */
+    uint64_t emptied_ms;       /* clock_ms when it last asked to join under a new id; 0 = never */
     uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
     uint64_t differs_since_ms; /* clock_ms */
     enum healing_step noted_steps[HEALING_CAUSES]; /* the last ones in "What happened" */

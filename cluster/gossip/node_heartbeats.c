@@ -97,7 +97,7 @@ struct heartbeat node_own_heartbeat(const struct node *node)
         if (node->guard.has_gap) heartbeat.flags |= HEARTBEAT_CATCHING_UP;
         if (node->guard.is_disk_full) heartbeat.flags |= HEARTBEAT_DISK_FULL;
         if (node_is_ready(node)) heartbeat.flags |= HEARTBEAT_READY;
-        if (node->history.is_copied) heartbeat.flags |= HEARTBEAT_COPIED;
+        if (node_is_in_doubt(node)) heartbeat.flags |= HEARTBEAT_COPIED;
         if (node->fitness.map != DISK_HAS_ROOM) heartbeat.flags |= HEARTBEAT_MAP_LOW;
         if (node->fitness.map == DISK_IS_FULL) heartbeat.flags |= HEARTBEAT_MAP_FULL;
         if (guard_disk_is_slow(&node->guard)) heartbeat.flags |= HEARTBEAT_DISK_SLOW;
@@ -158,7 +158,11 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
     const struct failover *told = &neighbour->last.failover;
     bool has_news = told->term != known.term || told->written_ms != known.written_ms;
     neighbour->keeps_up = neighbour->last.number >= node->own.due_number;
-    node_history_heard(node, neighbour);
+    if (node->raft_is_open) {
+        node_rollback_heard(node, neighbour);
+        peer_progress_note(&node->history.progress, neighbour->id, &neighbour->last);
+        node_digests_heard(neighbour);
+    }
     node_note_backup(node, neighbour->last.last_backup_at_ms);
     bool is_back = neighbour->is_away;
     bool is_other = ((before ^ neighbour->last.flags) & HEARTBEAT_CATCHING_UP) != 0;

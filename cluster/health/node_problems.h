@@ -4,7 +4,7 @@
  *            (dial_error.h), first after APART_MS, then less and less often.
  *   deaf     A node does not hear another one that runs, according to its status heartbeats.
  *   stuck    A node's log stops growing while that of others grows.
- *   differs  It has another event under a number that this node has, too (node_rollback.h).
+ *   differs  It has another event under a number that this node has, too (node_digests.h).
  *   clock    Its clock differs from ours by more than a few seconds (node_clocks.h).
  *
  * For the domain thread.

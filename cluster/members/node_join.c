@@ -256,7 +256,8 @@ static void ask_refusing(struct node *node, uint64_t now_ms)
         struct neighbour *other = &node->heartbeats.neighbours[i];
         if (!mesh_peer_status(node->links, other->id, &link)) continue;
         bool refuses = !link.is_up && link.error != 0 && link.stage == DIAL_RESPONSE;
-        if (refuses && is_due(&other->asked_ms, now_ms, ASK_EVERY_MS))
+        bool must_ask = refuses || node_needs_list(node, other);
+        if (must_ask && is_due(&other->asked_ms, now_ms, ASK_EVERY_MS))
             ask_one(node->asking, other->address);
     }
 }
@@ -401,6 +402,7 @@ static void on_response_member(struct node *node, const char *where,
         node_rival_responded(node, where, response);
     }
     if (!is_ours) return;
+    node_rollback_answered(node, where, response);
     ask_moved(node, response);
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
@@ -492,36 +494,6 @@ static void fill_response(const struct node *node, struct membership_response *r
     }
 }
 
-static bool is_only_voter(const struct node *node)
-{
-    const struct raft_configuration *list = &node->raft.configuration;
-    size_t voters = 0;
-    for (unsigned i = 0; i < list->n; i++)
-        voters += list->servers[i].role == RAFT_VOTER;
-    return voters == 1 && node_votes(node, node->id);
-}
-
-/* If this node is the only voter, no list of members is committed without it. So if another node
- * is in a newer list than ours, this node has lost that list. */
-static void check_forgotten(struct node *node, const struct membership_question *question)
-{
-    const struct data_dir *dir = node->options.dir;
-    const struct raft *raft = &node->raft;
-    if (!node->raft_is_open || !is_only_voter(node)) return;
-    if (memcmp(question->cluster, dir->cluster, sizeof dir->cluster) != 0) return;
-    raft_index newest = raft->configuration_committed_index;
-    if (newest < raft->configuration_uncommitted_index)
-        newest = raft->configuration_uncommitted_index;
-    if (question->joined <= newest) return;
-    node_fatal_data(
-        node,
-        "%s is an older copy of this node's data, or its disk lost data: %.*s became a member "
-        "with entry %" PRIu64 ", but the newest list of members here is entry %" PRIu64
-        ". If the newer directory still exists, put it back. Otherwise replace this node",
-        dir->path, (int)strcspn(question->self, "="), question->self, question->joined,
-        (uint64_t)newest);
-}
-
 /* All founders that this node knows may have been replaced. But if it is on the list of a cluster's
  * members, these ask it, and it can ask them. A node that has lost its data may know nobody. */
 static void ask_back(struct node *node, const struct membership_question *question)
@@ -538,7 +510,7 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     struct membership_response response;
     int rv = membership_question_decode(&question, bytes);
     if (rv != 0) return rv;
-    check_forgotten(node, &question);
+    node_rollback_asked(node, &question);
     ask_back(node, &question);
     fill_response(node, &response);
     membership_judge(&response, &question);
@@ -552,6 +524,10 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
             node_replace_judge(node, &asker->replacement, &question, &response);
         if (response.verdict == MEMBERSHIP_CONTRADICTS) asker->id = 0;
     }
+    /* All members that this node knows may have been replaced. */
+    if (response.verdict != MEMBERSHIP_FOREIGN && node->raft_is_open &&
+        question.joined > node_joined(node))
+        ask_one(node->asking, self_address(question.self));
     if (response.verdict == MEMBERSHIP_FOREIGN) node_rival_asked(node, &question, &response);
     bool is_stray =
         response.verdict == MEMBERSHIP_REMOVED || response.verdict == MEMBERSHIP_FOREIGN;

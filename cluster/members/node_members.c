@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "cluster/net/dial_error.h"
@@ -29,16 +30,14 @@ static bool split(const char *self, char name[NODE_NAME_MAX + 1], const char **a
 
 bool node_has_member(const struct node *node, uint64_t id)
 {
+    if (node_is_told_more(node)) return node_told(node, id) != NULL;
     if (node->raft_is_open && node->raft.configuration.n > 0) {
         return node_server(&node->raft.configuration, id) != NULL;
     }
     for (size_t i = 0; i < node->founding.founders_count; i++) {
         if (peer_id(node->founding.founders[i].name) == id) return true;
     }
-    for (size_t i = 0; i < node->members.told_count; i++) {
-        if (node->members.told[i].id == id) return true;
-    }
-    return false;
+    return node_told(node, id) != NULL;
 }
 
 uint64_t node_joined(const struct node *node)
@@ -139,6 +138,7 @@ static void link_to(struct node *node, uint64_t id, const char *self, uint64_t n
 
 void node_take_told(struct node *node, const struct membership_response *response)
 {
+    if (response->index < node->members.told_index) return;
     memcpy(node->members.told, response->members, sizeof node->members.told);
     node->members.told_count = response->members_count;
 }
@@ -146,15 +146,10 @@ void node_take_told(struct node *node, const struct membership_response *respons
 static void link_to_members(struct node *node, uint64_t now_ms)
 {
     const struct raft_configuration *list = &node->raft.configuration;
-    if (list->n == 0) {
-        for (size_t i = 0; i < node->members.told_count; i++)
-            link_to(node, node->members.told[i].id, node->members.told[i].self, now_ms);
-        return;
-    }
     size_t i = 0;
     while (i < node->heartbeats.count) {
         uint64_t id = node->heartbeats.neighbours[i].id;
-        if (node_server(list, id) != NULL) {
+        if (node_has_member(node, id)) {
             i++;
             continue;
         }
@@ -162,8 +157,22 @@ static void link_to_members(struct node *node, uint64_t now_ms)
         heartbeats_remove(&node->heartbeats, id);
         node_changed(node);
     }
+    if (list->n == 0 || node_is_told_more(node)) {
+        for (size_t k = 0; k < node->members.told_count; k++)
+            link_to(node, node->members.told[k].id, node->members.told[k].self, now_ms);
+        return;
+    }
     for (unsigned k = 0; k < list->n; k++)
         link_to(node, list->servers[k].id, list->servers[k].address, now_ms);
+}
+
+void node_take_newer(struct node *node, const struct membership_response *response)
+{
+    if (response->verdict != MEMBERSHIP_ADMITTED || response->index <= node->members.told_index)
+        return;
+    node_take_told(node, response);
+    node->members.told_index = response->index;
+    link_to_members(node, clock_ms());
 }
 
 /* ---- reports ---- */
@@ -249,7 +258,7 @@ static void check_uncommitted(struct node *node, uint64_t now_ms)
 /* A node that has just joined may start with an empty log, but only until it has its first entry.
  * Record that before it gets a vote. If its log is empty later, it was lost (check_log in
  * node_raft.c). */
-static void note_begun(struct node *node)
+void node_note_begun(struct node *node)
 {
     struct data_dir *dir = node->options.dir;
     struct errmsg errmsg;
@@ -276,7 +285,7 @@ void node_sync_members(struct node *node, uint64_t now_ms)
 {
     const struct raft *raft = &node->raft;
     if (!node->raft_is_open) return;
-    note_begun(node);
+    node_note_begun(node);
     link_to_members(node, now_ms);
     report_committed(node);
     check_uncommitted(node, now_ms);

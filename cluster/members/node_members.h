@@ -26,6 +26,7 @@ struct members { /* only node_members.c changes it */
     /* From another node's response (membership.h). Used until raft has a list. */
     struct listed_member told[MEMBERS_MAX];
     size_t told_count;
+    uint64_t told_index; /* its entry in the log, if node_take_newer took it; or 0 */
     /* The committed list, as it was last reported */
     struct reported_member reported[MEMBERS_MAX];
     size_t reported_count;
@@ -44,6 +45,10 @@ void node_link_to(struct node *node, uint64_t id, const char *self);
 bool node_met(struct node *node, uint64_t id, const char *self);
 /* Another node has answered with these members. */
 void node_take_told(struct node *node, const struct membership_response *response);
+/* The same for a node that runs. Links and node_votes follow them until raft has caught up. */
+void node_take_newer(struct node *node, const struct membership_response *response);
+/* Records that a new member has stored its first entry. */
+void node_note_begun(struct node *node);
 /* Marks the directory as removed, and calls on_removed. Only the first call does anything. */
 void node_was_removed(struct node *node);
 

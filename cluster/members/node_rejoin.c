@@ -137,13 +137,12 @@ static bool remember(struct node *node)
 {
     struct rejoin *rejoin = &node->options.dir->rejoin;
     struct former_life *former = &rejoin->former;
-    const struct raft_configuration *list = &node->raft.configuration;
     const struct chat *chat = node->options.chat;
     char voters[REJOIN_VOTERS_SIZE] = "", self[SELF_SIZE];
-    for (unsigned i = 0; i < list->n; i++) {
-        node_member_self(self, node, &list->servers[i]);
-        if (list->servers[i].role == RAFT_VOTER && list->servers[i].id != node->id)
-            add_voter(voters, self);
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        snprintf(self, sizeof self, "%s=%s", other->name, other->address);
+        if (node_votes(node, other->id)) add_voter(voters, self);
     }
     bool is_standby =
         rejoin->step == REJOIN_NONE ? !node_votes(node, node->id) : rejoin->was_standby;

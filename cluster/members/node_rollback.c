@@ -1,187 +1,245 @@
 #include "cluster/members/node_rollback.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "base/checksum.h"
 #include "base/clock.h"
-#include "base/file.h"
 #include "base/log.h"
-#include "base/mem.h"
 #include "cluster/node_state.h"
 
 enum {
-    DIFFERS_MS = 1000,               /* enough for a status heartbeat from every node */
     VOTES_MS = 3 * LINK_DEADLINE_MS, /* enough to connect, even if the first attempt hangs */
-    MEMBERS_EVERY_MS = 10 * 1000,    /* between two writes of MEMBERS while nobody is away */
-    COPIED_LOG_MS = 30 * 1000        /* between two log lines that the node waits */
+    ALONE_MS = 2000,                 /* for members that an only voter has forgotten to ask it */
+    CLONE_MS = 5000,                 /* enough for a member to notice that the original is gone */
+    SAVE_AGAIN_MS = 10 * 1000,
+    WAIT_LOG_MS = 30 * 1000 /* between two log lines that the node waits */
 };
 
-/* ---- the file MEMBERS ---- */
+/* ---- reasons for doubt ---- */
 
-struct members_write { /* one write of MEMBERS; it may outlive the node */
-    uv_work_t work;
-    struct node *node;          /* NULL once the node is freed */
-    struct members_write *next; /* starts when this one has ended; or NULL */
-    pthread_mutex_t mutex;      /* held while the file is written; guards is_copied */
-    bool is_copied;
-    char path[512], path_new[512], dir[256];
-    uint8_t cluster[16];
-    struct peer_progress progress;
-    int error; /* errno, or 0 */
-};
-
-static bool identify(int fd, struct file_identity *file)
+static void save(struct node *node)
 {
-    struct statx found;
-    if (statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &found) != 0) return false;
-    *file = (struct file_identity){.inode = found.stx_ino};
-    if ((found.stx_mask & STATX_BTIME) != 0)
-        file->born_ns = (uint64_t)found.stx_btime.tv_sec * 1000000000 + found.stx_btime.tv_nsec;
-    return true;
+    bool is_saved = boot_file_save(&node->rollback.file, node->options.dir, node->id);
+    node->rollback.unsaved_ms = is_saved ? 0 : clock_ms();
 }
 
-static bool write_peer_progress(int fd, const struct members_write *job)
+/* Without BOOT this node is new, or has just been upgraded. A damaged one may hide a boot. */
+void node_rollback_start(struct node *node)
 {
-    struct file_identity file = {.inode = 0};
-    if (!job->is_copied && !identify(fd, &file)) return false;
-    LOCAL_BUF(text, PEER_PROGRESS_FILE_MAX);
-    peer_progress_encode(&text, &job->progress, job->cluster, &file);
-    return file_write(fd, buf_slice(&text)) == 0;
+    struct boot_file *file = &node->rollback.file;
+    const char *boot_id = node->options.boot_id;
+    uint32_t boot = boot_id == NULL ? 0 : crc32c(slice_from(boot_id));
+    int rv = boot_file_load(file, node->options.dir, node->id);
+    node->rollback.is_copied = node_history_load(node) || file->is_old;
+    node->rollback.since_ms = clock_ms();
+    if (rv == 0 && (boot == 0 || boot == file->boot)) return;
+    file->boot = boot;
+    if (rv != ERR_NOT_FOUND && node->options.boot_wait_ms != 0) file->booted_ms = clock_ms();
+    if (rv != 0 && node->history.progress.count == 0) /* it has met no other member yet */
+        snprintf(file->address, sizeof file->address, "%s", node->options.advertise);
+    save(node);
 }
 
-static void replace_members(struct members_write *job)
+/* Without BOOT, only this node's first address is known. That suffices to refuse an old copy. */
+static bool has_moved(const struct node *node)
 {
-    struct errmsg errmsg;
-    (void)unlink(job->path_new); /* left over if the process died during a write */
-    int fd = file_open_own(job->path_new, O_WRONLY | O_CREAT | O_EXCL);
-    bool is_written = fd >= 0 && write_peer_progress(fd, job) && fsync(fd) == 0;
-    if (!is_written || rename(job->path_new, job->path) != 0) job->error = errno;
-    if (fd >= 0) close(fd);
-    if (job->error == 0) (void)file_sync_directory(job->dir, &errmsg); /* the next write retries */
+    const char *known = node->rollback.file.address;
+    if (known[0] != '\0') return strcmp(known, node->options.advertise) != 0;
+    const struct raft_server *first = node_server(&node->raft.configuration, node->id);
+    return first != NULL && strcmp(first->address, node->self) != 0;
 }
 
-static void write_members(uv_work_t *work) /* on libuv's pool */
+static bool waits_after_move(const struct node *node)
 {
-    struct members_write *job = work->data;
-    pthread_mutex_lock(&job->mutex);
-    replace_members(job);
-    pthread_mutex_unlock(&job->mutex);
+    return node->options.boot_wait_ms != 0 && node->rollback.file.address[0] != '\0' &&
+           has_moved(node);
 }
 
-static void warn_if_failed(const struct members_write *job)
+bool node_is_old(const struct node *node)
 {
-    if (job->error != 0)
-        log_warn("cannot write a file", "path=%s reason=\"%s\"", job->path, strerror(job->error));
+    return node->rollback.file.is_old && node->options.may_heal;
 }
 
-static void on_members_written(uv_work_t *work, int status)
+bool node_is_in_doubt(const struct node *node)
 {
-    struct members_write *job = work->data;
-    (void)status;
-    warn_if_failed(job);
-    if (job->node != NULL) {
-        job->node->history.write = NULL;
-        if (job->error != 0) job->node->history.progress.is_changed = true;
+    return node->rollback.is_copied || node->rollback.file.booted_ms != 0 || waits_after_move(node);
+}
+
+static bool stays_out(const struct node *node)
+{
+    return !node->rollback.has_heard &&
+           (node_is_old(node) || node->rollback.file.booted_ms != 0 || waits_after_move(node));
+}
+
+static bool is_only_voter(const struct node *node)
+{
+    const struct raft_configuration *list = &node->raft.configuration;
+    for (unsigned i = 0; i < list->n; i++)
+        if ((list->servers[i].role == RAFT_VOTER) != (list->servers[i].id == node->id))
+            return false;
+    return node_server(list, node->id) != NULL;
+}
+
+/* raft would let an old only voter lead again, before it has received the other voters. */
+bool node_is_held(void *owner)
+{
+    return stays_out(owner) || (node_is_old(owner) && is_only_voter(owner));
+}
+
+/* ---- what the others know ---- */
+
+/* The node that knows may be away at the next start, so BOOT must say it at once. */
+static void found_old(struct node *node, const char *evidence)
+{
+    struct rollback *rollback = &node->rollback;
+    if (is_only_voter(node) && !node_is_held(node)) rollback->has_led_alone = true;
+    rollback->is_copied = rollback->file.is_old = true;
+    rollback->has_heard = false;
+    rollback->since_ms = clock_ms();
+    save(node);
+    if (!node->options.may_heal || has_moved(node)) {
+        node_fatal_data(
+            node,
+            "%s is an older copy of this node's data, or its disk lost data. %s. If the "
+            "newer directory still exists, put it back. Otherwise replace this node",
+            node->options.dir->path, evidence);
     }
-    if (job->next != NULL)
-        uv_queue_work(work->loop, &job->next->work, write_members, on_members_written);
-    mem_free(job);
+    log_warn("this node's data is an older copy", "reason=\"%s\"", evidence);
+    node_history_rewrite(node);
+    if (node->leadership.leader != 0) guard_enter_term(&node->guard, node->raft.current_term + 1);
+    node_drop_readiness(node);
 }
 
-static void begin_write(uv_loop_t *loop, struct members_write *job)
+void node_rollback_heard(struct node *node, const struct neighbour *from)
 {
-    uv_queue_work(loop, &job->work, write_members, on_members_written);
+    struct progress_mark *forgotten = &node->rollback.forgotten;
+    const struct progress_mark *recalled = &from->recalled;
+    uint64_t last = raft_last_index(&node->raft), term = raft_current_term(&node->raft);
+    bool lacks_entries = recalled->stored > last && recalled->stored > forgotten->stored;
+    bool lacks_term = recalled->term > term && recalled->term > forgotten->term;
+    if (!lacks_entries && !lacks_term) return;
+    if (lacks_entries) forgotten->stored = recalled->stored;
+    if (lacks_term) forgotten->term = recalled->term;
+    struct errmsg evidence;
+    errmsg_set(&evidence,
+               "According to %s, this node had entry %" PRIu64 " of term %" PRIu64
+               " on disk, but the log ends at entry %" PRIu64 " of term %" PRIu64,
+               from->name, recalled->stored, recalled->term, last, term);
+    found_old(node, evidence.text);
 }
 
-static struct members_write *make_write(struct node *node)
+/* If this node is the only voter, no list of members is committed without it. So if another node
+ * is in a newer list than ours, this node has lost that list. */
+static void check_forgotten(struct node *node, const struct membership_question *question)
 {
     const struct data_dir *dir = node->options.dir;
-    struct members_write *job = mem_new(sizeof *job);
-    *job = (struct members_write){.mutex = PTHREAD_MUTEX_INITIALIZER,
-                                  .is_copied = node->history.is_copied,
-                                  .progress = node->history.progress};
-    job->work.data = job;
-    memcpy(job->cluster, dir->cluster, sizeof job->cluster);
-    snprintf(job->dir, sizeof job->dir, "%s", dir->path);
-    data_dir_path(dir, "MEMBERS", job->path, sizeof job->path);
-    data_dir_path(dir, "MEMBERS.new", job->path_new, sizeof job->path_new);
-    node->history.progress.is_changed = false;
-    return job;
+    const struct raft *raft = &node->raft;
+    if (!node->raft_is_open || !is_only_voter(node) || node_is_old(node)) return;
+    if (memcmp(question->cluster, dir->cluster, sizeof dir->cluster) != 0) return;
+    uint64_t newest = raft->configuration_committed_index;
+    if (newest < raft->configuration_uncommitted_index)
+        newest = raft->configuration_uncommitted_index;
+    if (question->joined <= newest) return;
+    struct errmsg evidence;
+    errmsg_set(&evidence,
+               "%.*s became a member with entry %" PRIu64
+               ", but the newest list of members here is entry %" PRIu64,
+               (int)strcspn(question->self, "="), question->self, question->joined, newest);
+    found_old(node, evidence.text);
 }
 
-void node_history_start(struct node *node)
+void node_rollback_asked(struct node *node, const struct membership_question *question)
 {
-    char path[512], text[PEER_PROGRESS_FILE_MAX];
-    size_t len = 0;
-    struct file_identity is, was;
-    data_dir_path(node->options.dir, "MEMBERS", path, sizeof path);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return; /* a new node, or one that ran release 0.1.0 until now */
-    bool is_read = identify(fd, &is) && file_read(fd, text, sizeof text, &len) == 0;
-    close(fd);
-    if (is_read && peer_progress_decode(&node->history.progress, slice_make(text, len),
-                                        node->options.dir->cluster, &was)) {
-        node->history.is_copied = !peer_progress_is_same_file(&is, &was);
-        return;
+    check_forgotten(node, question);
+    for (size_t i = 0; i < node->heartbeats.count && question->joined == 0; i++) {
+        struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (node->options.may_heal && other->id != question->id &&
+            slice_is(self_name(question->self), other->name) &&
+            strcmp(self_address(question->self), other->address) == 0)
+            other->emptied_ms = clock_ms();
     }
-    log_warn("file ignored", "path=%s reason=\"damaged, or of another cluster\"", path);
-    node->history.progress.is_changed = true; /* a new one takes its place */
 }
 
-/* ---- an older copy of this directory ---- */
-
-/* An image of a whole disk does not show that it is a copy, and the node that knows may be away at
- * the next start. So MEMBERS must say it before the process ends. */
-static void mark_as_copied(struct node *node)
+/* A member takes our address from our question, unless it hears the original (node_met). */
+static void check_clone(const struct node *node, struct neighbour *other, const char *listed)
 {
-    if (node->history.is_copied) return;
-    node->history.is_copied = true;
-    /* A write that is under way must not undo the mark, so it is the one that makes it. */
-    struct members_write *job = node->history.write;
-    if (job == NULL) job = node->history.write = make_write(node);
-    pthread_mutex_lock(&job->mutex);
-    job->is_copied = true;
-    job->error = 0;
-    replace_members(job);
-    warn_if_failed(job);
-    pthread_mutex_unlock(&job->mutex);
+    bool is_refused = !neighbour_is_up(other) && strcmp(listed, node->self) != 0;
+    if (!is_refused || other->refuses_ms == 0) other->refuses_ms = is_refused ? clock_ms() : 0;
+    if (!is_refused || clock_ms() - other->refuses_ms < CLONE_MS) return;
+    node_fatal(node, 3,
+               "%s is a copy of a member that still runs: %s hears %s. To add this machine, give "
+               "it another node.name and an empty directory",
+               node->options.dir->path, other->name, listed);
 }
 
-static void check_recalled(struct node *node, const struct neighbour *from)
+void node_rollback_answered(struct node *node, const char *where,
+                            const struct membership_response *response)
 {
-    raft_index last = raft_last_index(&node->raft);
-    raft_term term = raft_current_term(&node->raft);
-    const struct progress_mark *recalled = &from->recalled;
-    if (recalled->stored <= last && recalled->term <= term) return;
-    mark_as_copied(node);
-    node_fatal_data(
-        node,
-        "%s is an older copy of this node's data, or its disk lost data. According to %s, "
-        "this node had entry %" PRIu64 " of term %" PRIu64
-        " on disk, but the log ends at entry %" PRIu64 " of term %" PRIu64
-        ". If the newer directory still exists, put it back. Otherwise replace this node",
-        node->options.dir->path, from->name, recalled->stored, recalled->term, (uint64_t)last,
-        (uint64_t)term);
-}
-
-/* Returns a voter that has not sent a status heartbeat yet, or NULL. */
-static const struct neighbour *unheard_voter(const struct node *node)
-{
+    if (node_is_in_doubt(node) || node->leadership.leader == 0) node_take_newer(node, response);
     for (size_t i = 0; i < node->heartbeats.count; i++) {
-        const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (!other->is_known && node_votes(node, other->id)) return other;
+        struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (strcmp(other->address, where) != 0) continue;
+        other->listed_ms = clock_ms();
+        for (size_t k = 0; k < response->members_count && waits_after_move(node); k++)
+            if (response->members[k].id == node->id)
+                check_clone(node, other, response->members[k].self);
     }
-    return NULL;
 }
+
+/* ---- the three steps ---- */
 
 static bool is_newer(struct log_end one, struct log_end other)
 {
     return one.term != other.term ? one.term > other.term : one.index > other.index;
+}
+
+bool node_needs_list(const struct node *node, const struct neighbour *other)
+{
+    return node_is_in_doubt(node) && other->listed_ms < node->rollback.since_ms &&
+           is_newer(other->last.log_end, node_log_end(node));
+}
+
+/* A member that has lost its data knows nothing more, and needs a leader to come back. */
+static bool is_emptied(const struct neighbour *other)
+{
+    return other->emptied_ms > other->heard_ms;
+}
+
+static bool is_heard(const struct node *node, const struct neighbour *other)
+{
+    return neighbour_is_up(other) && other->heard_ms >= node->rollback.since_ms &&
+           !node_needs_list(node, other);
+}
+
+/* Has it heard all other voters, or a majority of voters that are not in doubt themselves? */
+static bool has_heard_enough(const struct node *node, uint64_t now_ms)
+{
+    size_t others = 0, heard = 0, sound = 0;
+    if (node->rollback.has_led_alone) return false;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (!node_votes(node, other->id)) continue;
+        others++;
+        heard += is_heard(node, other) || is_emptied(other);
+        sound += is_heard(node, other) && (other->last.flags & HEARTBEAT_COPIED) == 0;
+    }
+    if (others > 0) return heard == others || 2 * sound > others + node_votes(node, node->id);
+    if (!is_only_voter(node) || node_is_old(node)) return false;
+    return node->rollback.file.booted_ms == 0 || now_ms >= node->rollback.since_ms + ALONE_MS;
+}
+
+static void enter_term(struct node *node)
+{
+    raft_term term = raft_current_term(&node->raft);
+    if (node->rollback.forgotten.term > term) term = node->rollback.forgotten.term;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (other->last.term > term) term = other->last.term;
+    }
+    node->rollback.has_heard = true;
+    guard_enter_term(&node->guard, term + node_is_old(node));
 }
 
 /* Does a log that ends there have all that may be committed? It does if every voter would vote for
@@ -191,18 +249,16 @@ static bool has_all_committed(const struct node *node, struct log_end end)
 {
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (!node_votes(node, other->id)) continue;
+        if (!node_votes(node, other->id) || is_emptied(other)) continue;
         if (is_newer(other->last.log_end, end) || other->last.stored_index > end.index)
             return false;
     }
     return true;
 }
 
-/* A copy has forgotten its votes, and maybe its last entries. So it only helps to elect a node that
- * has everything. */
 static bool may_elect(const struct node *node, const struct raft_message *message)
 {
-    if (message->type != RAFT_REQUEST_VOTE || unheard_voter(node) != NULL) return false;
+    if (message->type != RAFT_REQUEST_VOTE || !node->rollback.has_heard) return false;
     const struct raft_request_vote *vote = &message->request_vote;
     return has_all_committed(node, (struct log_end){vote->last_log_term, vote->last_log_index});
 }
@@ -214,7 +270,9 @@ bool node_may_receive(void *owner, const struct raft_message *message)
     bool is_election = message->type == RAFT_REQUEST_VOTE ||
                        message->type == RAFT_REQUEST_VOTE_RESULT ||
                        message->type == RAFT_TIMEOUT_NOW;
-    if (node->history.is_copied && is_election && !may_elect(node, message)) return false;
+    if (node->raft_is_open) node_note_begun(node);
+    if (stays_out(node)) return false;
+    if (node_is_in_doubt(node) && is_election && !may_elect(node, message)) return false;
     if (from == NULL || from->is_known) return true;
     /* Wait for the first status heartbeat, but not forever. A node that was away does not know new
      * members and sends them no status heartbeats, and only raft's messages can tell it about
@@ -228,137 +286,116 @@ bool node_may_receive(void *owner, const struct raft_message *message)
 static bool has_caught_up(const struct node *node)
 {
     const struct neighbour *leader = heartbeats_know(&node->heartbeats, node->leadership.leader);
-    return leader != NULL && node_is_up_to_date(node, 0) &&
-           !is_newer(leader->last.log_end, node_log_end(node));
+    return leader != NULL && leader->last.term == node->leadership.term &&
+           node_is_up_to_date(node, 0) && !is_newer(leader->last.log_end, node_log_end(node)) &&
+           node->raft.last_stored >= leader->last.log_end.index;
 }
 
-static void check_copy(struct node *node, uint64_t now_ms)
+static bool lacks_nothing(const struct node *node)
 {
-    const struct neighbour *unheard = unheard_voter(node);
-    bool is_whole = unheard == NULL && has_all_committed(node, node_log_end(node));
-    if (is_whole || has_caught_up(node)) {
+    struct log_end end = node_log_end(node);
+    bool is_whole = node->raft.last_stored >= end.index && has_all_committed(node, end);
+    return (node->rollback.has_heard && is_whole) || has_caught_up(node);
+}
+
+static void end_doubt(struct node *node)
+{
+    struct rollback *rollback = &node->rollback;
+    if (rollback->is_copied && !node_is_old(node))
         log_info("the data directory was copied, and nothing is missing in it", "path=%s",
                  node->options.dir->path);
-        node->history.is_copied = false;
-        node->history.progress.is_changed = true;
-        node->history.written_ms = 0;
-        return;
-    }
-    if (now_ms - node->started_ms < HEARTBEAT_AWAY_MS) return;
-    if (!is_due(&node->history.copied_logged_ms, now_ms, COPIED_LOG_MS)) return;
-    log_warn("this node does not vote yet",
-             "waits_for=%s reason=\"%s was copied, and may be out of date. If it is the newest "
-             "copy, stop this node, delete MEMBERS in that directory and start the node again\"",
-             unheard == NULL ? "a leader" : unheard->name, node->options.dir->path);
+    if (rollback->is_copied) node_history_rewrite(node);
+    rollback->is_copied = false;
+    rollback->file.booted_ms = 0;
+    if (node_is_up_to_date(node, 0)) rollback->file.is_old = false;
+    snprintf(rollback->file.address, sizeof rollback->file.address, "%s", node->options.advertise);
+    save(node);
+    node_changed(node);
 }
 
-/* ---- another history ---- */
+/* ---- reports ---- */
 
-/* Compares our event with the one in `with`'s last status heartbeat. If we do not have it on disk
- * yet, a later tick does. */
-static void compare(struct node *node, struct neighbour *with)
+static void report_wait(struct node *node, enum healing_cause cause, uint64_t now_ms)
 {
-    struct digest mine;
-    uint64_t number = with->compared.number;
-    if (number == 0 || node->fsm.has_gap || number > node->options.chat->number) return;
-    if (fsm_digest(&node->fsm, number, &mine) != 0) return;
-    bool differs = memcmp(&mine, &with->compared.digest, sizeof mine) != 0;
-    with->compared.number = 0;
-    if (differs)
-        node_note_difference(node, with->id, number);
-    else
-        with->differs_at = 0;
-}
-
-/* Returns the node for which this one must end, or NULL. See "other history" above. */
-static const struct neighbour *contradicted_by(const struct node *node, uint64_t now_ms)
-{
-    const struct neighbour *leader = NULL, *any = NULL;
-    size_t voters = node_votes(node, node->id), with_us = voters, against_us = 0;
-    for (size_t i = 0; i < node->heartbeats.count; i++) {
+    static const char *const reasons[] = {
+        [HEALING_BOOT] = "Its machine has booted, so its disk may be an old image",
+        [HEALING_MOVE] = "Its address has changed, so it may be a clone",
+        [HEALING_COPY] = "Its directory was copied, and may be out of date",
+        [HEALING_OLD] = "Its data is an older copy"};
+    struct errmsg advice = {"If a majority is lost for good, see livetea recover"};
+    LOCAL_BUF(names, 2 * MEMBERS_MAX * (NODE_NAME_MAX + 1));
+    for (size_t i = 0; i < node->heartbeats.count && !node->rollback.has_heard; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        bool differs = other->differs_at != 0;
-        bool counts = node_votes(node, other->id);
-        voters += counts;
-        with_us += counts && !differs && neighbour_is_up(other);
-        if (!differs || now_ms - other->differs_since_ms < DIFFERS_MS) continue;
-        against_us += counts;
-        any = other;
-        if (other->id == node->leadership.leader) leader = other;
+        if (node_votes(node, other->id) && !is_heard(node, other))
+            buf_printf(&names, "%s%s", names.len > 0 ? "," : "", other->name);
     }
-    if (2 * against_us > voters) return any;
-    return 2 * with_us > voters ? NULL : leader;
+    if (names.len == 0) buf_add(&names, slice_of("a leader"));
+    if (cause != HEALING_OLD)
+        errmsg_set(&advice,
+                   "If it is the only and newest copy, stop the node, delete BOOT%s in its data "
+                   "directory and start it again",
+                   node->rollback.is_copied ? " and MEMBERS" : "");
+    node_healing(node, cause, HEALING_WAITS, "%s. It waits for %.*s. %s.", reasons[cause],
+                 (int)names.len, names.at, advice.text);
+    if (!is_due(&node->rollback.logged_ms, now_ms, WAIT_LOG_MS)) return;
+    log_warn("this node does not vote yet", "waits_for=%.*s reason=\"%s. %s\"", (int)names.len,
+             names.at, reasons[cause], advice.text);
 }
 
-static void end_if_contradicted(const struct node *node, uint64_t now_ms)
+/* Reports the gravest reason. The short wait of an ordinary start is not worth a report. */
+static void report(struct node *node, uint64_t now_ms)
 {
-    const struct neighbour *other = contradicted_by(node, now_ms);
-    if (other == NULL) return;
-    node_fatal_data(
-        node, "the history in %s is not the cluster's: event %" PRIu64 " is a different one on %s",
-        node->options.dir->path, other->differs_at, other->name);
-}
-
-/* ---- calls from the node ---- */
-
-void node_history_heard(struct node *node, struct neighbour *from)
-{
-    if (!node->raft_is_open) return;
-    check_recalled(node, from);
-    peer_progress_note(&node->history.progress, from->id, &from->last);
-    if (from->last.number == 0 || from->compared.number != 0) return;
-    /* Compare a node that is catching up later: reading old events is slow. */
-    if ((from->last.flags & HEARTBEAT_CATCHING_UP) != 0) return;
-    from->compared.number = from->last.number;
-    from->compared.digest = from->last.digest;
-}
-
-/* A leader knows more than the member's last status heartbeat said: which entries it has
- * acknowledged since. */
-struct progress_mark node_recall(struct node *node, uint64_t id)
-{
-    struct progress_mark reached = peer_progress_of(&node->history.progress, id).reached;
-    raft_index acknowledged;
-    if (!node_leads(node) || raft_match_index(&node->raft, id, &acknowledged) != 0) return reached;
-    raft_index committed = raft_commit_index(&node->raft);
-    if (acknowledged > committed) acknowledged = committed; /* the rest may be replaced */
-    if (acknowledged > reached.stored) reached.stored = acknowledged;
-    return reached;
-}
-
-static bool is_member(const void *owner, uint64_t id)
-{
-    return node_has_member(owner, id);
-}
-
-void node_history_tick(struct node *node, uint64_t now_ms)
-{
-    bool is_away = false;
-    for (size_t i = 0; i < node->heartbeats.count; i++) {
-        compare(node, &node->heartbeats.neighbours[i]);
-        is_away = is_away || node->heartbeats.neighbours[i].is_away;
+    enum healing_cause cause = HEALING_CAUSES;
+    if (node->rollback.file.booted_ms != 0 && !is_only_voter(node)) cause = HEALING_BOOT;
+    if (node->rollback.is_copied) cause = HEALING_COPY;
+    if (waits_after_move(node)) cause = HEALING_MOVE;
+    if (node_is_old(node)) cause = HEALING_OLD;
+    for (enum healing_cause over = HEALING_BOOT; over <= HEALING_OLD; over++) {
+        enum healing_step step = node->healings.of[over].step;
+        if (over == cause || step == HEALING_NONE || step == HEALING_DONE) continue;
+        node_healing(node, over, HEALING_DONE, "%s",
+                     over == HEALING_OLD ? "Its data was an older copy, and it has caught up."
+                                         : "The wait after its start is over.");
     }
-    end_if_contradicted(node, now_ms);
-    if (node->history.is_copied) check_copy(node, now_ms);
-    if (!node->history.progress.is_changed || node->history.write != NULL) return;
-    /* Write more often while a node is away, to keep what it last reported. */
-    uint64_t every_ms = is_away ? HEARTBEAT_AWAY_MS : MEMBERS_EVERY_MS;
-    if (!is_due(&node->history.written_ms, now_ms, every_ms)) return;
-    peer_progress_keep(&node->history.progress, is_member, node);
-    node->history.write = make_write(node);
-    node->history.write->node = node;
-    begin_write(node->options.loop, node->history.write);
+    if (cause == HEALING_OLD && node->rollback.has_heard)
+        node_healing(node, cause, HEALING_REPAIRS, "Its data is an older copy. It catches up.");
+    else if (cause != HEALING_CAUSES && now_ms - node->started_ms >= HEARTBEAT_AWAY_MS)
+        report_wait(node, cause, now_ms);
 }
 
-void node_history_close(struct node *node)
+/* ---- time ---- */
+
+static void limit_boot_wait(struct node *node, uint64_t now_ms)
 {
-    struct members_write *before = node->history.write;
-    if (before != NULL) before->node = NULL;
-    if (!node->history.progress.is_changed || node->id == 0) return;
-    struct members_write *last = make_write(node);
-    if (before == NULL) {
-        begin_write(node->options.loop, last);
-    } else {
-        before->next = last; /* one after the other, as both write the same file */
+    uint64_t booted_ms = node->rollback.file.booted_ms, limit_ms = node->options.boot_wait_ms;
+    if (booted_ms == 0 || limit_ms == UINT32_MAX || now_ms < booted_ms + limit_ms) return;
+    log_warn("the wait after the boot ends unconfirmed", "boot_wait_ms=%" PRIu64, limit_ms);
+    node->rollback.file.booted_ms = 0;
+    save(node);
+}
+
+/* The members admit it again only if its events are theirs. A stand-by cannot help at all. */
+static void check_old_only_voter(struct node *node, uint64_t now_ms)
+{
+    bool has_voters = node->options.dir->rejoin.is_possible;
+    bool is_hopeless = node->heartbeats.count > 0 && now_ms >= node->rollback.since_ms + VOTES_MS;
+    if (has_voters ? node->rollback.has_led_alone : is_hopeless)
+        node_damaged(node, "%s is an older copy of this node's data, in which it is the only voter",
+                     node->options.dir->path);
+}
+
+void node_rollback_tick(struct node *node, uint64_t now_ms)
+{
+    struct rollback *rollback = &node->rollback;
+    limit_boot_wait(node, now_ms);
+    if (node_is_old(node) && is_only_voter(node)) check_old_only_voter(node, now_ms);
+    if (node_is_in_doubt(node)) {
+        if (!rollback->has_heard && has_heard_enough(node, now_ms)) enter_term(node);
+        if (!node_is_held(node) && lacks_nothing(node)) end_doubt(node);
+    } else if (rollback->file.is_old ||
+               strcmp(rollback->file.address, node->options.advertise) != 0) {
+        if (node_is_up_to_date(node, 0)) end_doubt(node);
     }
+    if (rollback->unsaved_ms != 0 && now_ms >= rollback->unsaved_ms + SAVE_AGAIN_MS) save(node);
+    report(node, now_ms);
 }

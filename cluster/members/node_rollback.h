@@ -1,44 +1,53 @@
-/* Detects that this node's data is out of date or not the cluster's. It then ends the process with
- * exit code 3, explains how to join again, and leaves its log and history as they are. Both checks
- * use the other nodes' status heartbeats:
+/* Keeps a node that may have forgotten votes or entries from doing harm, and lets it catch up. This
+ * follows the recovery of Viewstamped Replication. A node is in doubt for these reasons:
  *
- *   old copy       Another node remembers that this one had more on disk than it has now
- *                  (peer_progress.h). To find out before it votes or acknowledges anything, the
- *                  node drops a member's raft messages until it has that member's first heartbeat,
- *                  but only for some seconds: a member that does not know this node sends it none.
- *                  If the directory was copied, the node also stays out of elections until it has
- *                  heard every other voter and lacks nothing, or has caught up with a leader. Once
- *                  it has heard all, it may vote for a node that lacks nothing. A node that was
- *                  found to be old marks its directory as copied, in case it starts again.
- *   other history  A heartbeat carries the number and the digest of the newest event. If the
- *                  digests of an event differ for DIFFERS_MS, the node that a majority contradicts
- *                  ends. Without a majority, a follower believes its leader. A node that lacks
- *                  events notices a difference when the events that it fetches do not continue its
- *                  own.
+ *   boot  Its disk may be an old image. This doubt ends after cluster.boot_wait at the latest.
+ *   move  cluster.advertise has changed, so it may be a clone. It exits if it is one, or is old.
+ *   copy  MEMBERS shows that the directory was copied (peer_progress.h).
+ *   old   Another node remembers that this one had more. It serves no reads.
+ *
+ * It then takes three steps:
+ *
+ *   1. It stays out of raft until it has heard a member of every quorum that it may have been part
+ *      of. A mere copy may follow a leader meanwhile.
+ *   2. It enters the highest term that it has heard of, and gives no vote there. An old node enters
+ *      the next one, which forces an election, and so clears the leader's record of its log.
+ *   3. It votes only for a log that lacks nothing, until its own lacks nothing.
+ *
+ * Every node also drops a member's raft messages until it has that member's first status heartbeat,
+ * but only for some seconds: a member that does not know this node sends it none.
  */
 #pragma once
 #include <raft.h>
 
-#include "cluster/members/peer_progress.h"
+#include "cluster/gossip/heartbeat.h"
+#include "cluster/members/boot_file.h"
+#include "cluster/members/membership.h"
 
-struct node;
-struct members_write;
-
-struct history { /* only node_rollback.c changes it */
-    struct peer_progress progress;
-    struct members_write *write; /* of the file MEMBERS, under way; or NULL */
-    uint64_t written_ms;         /* when the last one began */
-    bool is_copied;              /* the directory is a copy, and may be an old one */
-    uint64_t copied_logged_ms;
+struct rollback { /* only node_rollback.c changes it; times are clock_ms */
+    struct boot_file file;
+    uint64_t unsaved_ms; /* when writing `file` failed; 0: it is on disk */
+    bool is_copied;      /* a copy, or old, and its log may still lack entries */
+    bool has_heard;      /* steps 1 and 2 are done */
+    bool has_led_alone;  /* as an old only voter, so that its log has entries of its own */
+    uint64_t since_ms;   /* when step 1 began */
+    struct progress_mark forgotten; /* the most that others have recalled beyond this log */
+    uint64_t logged_ms;
 };
 
-/* Call it when raft starts. */
-void node_history_start(struct node *node);
-/* Call it after each status heartbeat. */
-void node_history_heard(struct node *node, struct neighbour *from);
-void node_history_tick(struct node *node, uint64_t now_ms);
-/* How far this member's log was, as far as we know. */
-struct progress_mark node_recall(struct node *node, uint64_t id);
-void node_history_close(struct node *node);
-/* The guard's may_receive. */
+/* Call it before raft starts. */
+void node_rollback_start(struct node *node);
+void node_rollback_tick(struct node *node, uint64_t now_ms);
+/* Call these after each status heartbeat, question, and response from this cluster. */
+void node_rollback_heard(struct node *node, const struct neighbour *from);
+void node_rollback_asked(struct node *node, const struct membership_question *question);
+void node_rollback_answered(struct node *node, const char *where,
+                            const struct membership_response *response);
+
+bool node_is_in_doubt(const struct node *node);
+bool node_is_old(const struct node *node);
+/* Must this node still ask that one for its list of members? A newer log may have other voters. */
+bool node_needs_list(const struct node *node, const struct neighbour *other);
+/* The guard's is_held and may_receive. */
+bool node_is_held(void *owner);
 bool node_may_receive(void *owner, const struct raft_message *message);

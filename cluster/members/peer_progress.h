@@ -7,7 +7,7 @@
  *
  * Each node therefore reports in its status heartbeats how far its log is on disk (heartbeat.h).
  * The others keep the highest value in the file MEMBERS of their data directories, and send it back
- * with every status heartbeat. A node whose log is shorter than that ends (node_rollback.c).
+ * with every status heartbeat. A node whose log is shorter than that is old (node_rollback.h).
  * MEMBERS also holds the newest data format that each member can read, so that a switch to it can
  * be decided while a member is away.
  *

@@ -58,7 +58,7 @@ static void after_step(struct guard *guard, unsigned short state_before)
         lead_in_own_term(guard);
     }
     guard_after_step(guard);
-    guard_begin_term(guard);
+    if (!is_held(guard)) guard_begin_term(guard);
 }
 
 /* A vote may make this node leader, and raft then appends the term's first entry in the same step.
@@ -88,7 +88,7 @@ static void vote_without_a_vote(struct guard *guard, struct raft_message *messag
 {
     struct raft *raft = guard->raft;
     int *role = guard_own_role(raft);
-    if (role == NULL || *role == RAFT_VOTER) {
+    if (role == NULL || (*role == RAFT_VOTER && !is_held(guard))) {
         guard->recv(raft->io, message);
         return;
     }
@@ -119,10 +119,28 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
     after_step(guard, state);
 }
 
+/* raft enters the term of any candidate, so this node poses as one with an empty log. */
+void guard_enter_term(struct guard *guard, raft_term term)
+{
+    struct raft *raft = guard->raft;
+    unsigned short state = raft->state;
+    struct raft_message request = {
+        .type = RAFT_REQUEST_VOTE,
+        .server_id = raft->id,
+        .server_address = raft->address,
+        .request_vote = {.term = term, .candidate_id = raft->id, .disrupt_leader = true}};
+    if (term > raft->current_term) guard->recv(raft->io, &request);
+    if (raft->voted_for == 0) {
+        raft->voted_for = raft->id;
+        do_set_vote(raft->io, raft->id);
+    }
+    after_step(guard, state);
+}
+
 static void tick_raft(struct guard *guard)
 {
     unsigned short state = guard->raft->state;
-    guard->tick(guard->raft->io);
+    if (!is_held(guard)) guard->tick(guard->raft->io);
     after_step(guard, state);
 }
 

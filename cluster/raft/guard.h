@@ -18,6 +18,7 @@
  *   - a follower's current_leader and randomized_election_timeout, if the leader is dead;
  *   - a leader's `transferring`, so that it repeats TimeoutNow;
  *   - current_term and voted_for, when the only voter becomes leader without an election;
+ *   - voted_for, if this node may have forgotten its vote;
  *   - messages from other nodes, before raft sees them.
  *
  * node_change.c changes one more thing: it makes raft forget a change of the members that it
@@ -66,6 +67,8 @@ struct guard_handler {
     bool (*on_retry)(void *owner, const char *file);
     /* Returns false to drop a message before raft sees it. */
     bool (*may_receive)(void *owner, const struct raft_message *message);
+    /* Returns true to stop raft's timers. The only voter then leads in name only. */
+    bool (*is_held)(void *owner);
 };
 
 struct guard_picture { /* this node's part in the cluster, as on_change reports it */
@@ -175,6 +178,9 @@ void guard_install(struct guard *guard, struct raft *raft, const struct guard_ha
  * true. Then call guard_hurry every few ms, until it returns false. */
 bool guard_forget_leader(struct guard *guard, raft_id id);
 bool guard_hurry(struct guard *guard);
+
+/* Enters this term if it is newer, as a follower. Gives no further vote in the current term. */
+void guard_enter_term(struct guard *guard, raft_term term);
 
 /* Should another node lead instead? */
 static inline bool guard_is_unfit(const struct guard *guard)

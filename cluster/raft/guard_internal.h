@@ -23,6 +23,11 @@ static inline void fatal(struct guard *guard, const char *what, int status)
     guard->handler.on_fatal(guard->handler.owner, what, status);
 }
 
+static inline bool is_held(const struct guard *guard)
+{
+    return guard->handler.is_held != NULL && guard->handler.is_held(guard->handler.owner);
+}
+
 static inline raft_index last_in(const struct raft_append_entries *message)
 {
     return message->prev_log_index + message->n_entries;
@@ -58,7 +63,7 @@ void guard_disk_install(struct guard *guard);
 void guard_put_delayed(struct guard *guard);
 
 /* guard_prompt.c */
-/* Finds or adds a follower. Returns NULL if there are too many. */
+/* Finds or adds a follower. A full table has former members, and is emptied. */
 struct guard_follower *guard_follower_of(struct guard *guard, raft_id id);
 void guard_note_sent(struct guard *guard, const struct raft_message *message);
 void guard_begin_term(struct guard *guard);

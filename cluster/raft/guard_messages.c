@@ -293,9 +293,9 @@ void guard_take_response(struct guard *guard, struct raft_message *message)
     if (raft_match_index(raft, message->server_id, &match) != 0) return;
     if (message->server_id == raft_transferee(raft)) raft->leader_state.transferring = false;
     struct guard_follower *follower = guard_follower_of(guard, message->server_id);
-    if (result->rejected == 0 && follower != NULL) follower->rejected_at = 0;
+    if (result->rejected == 0) follower->rejected_at = 0;
     if (result->rejected == 0 || result->rejected > match) return;
-    if (follower != NULL) note_rejection(guard, follower, message, match);
+    note_rejection(guard, follower, message, match);
     result->rejected = 0;
     result->last_log_index = 0;
 }
@@ -304,9 +304,10 @@ void guard_take_response(struct guard *guard, struct raft_message *message)
 
 /* Keeps an unfit node from winning an election. raft may become a candidate, because a follower
  * that never does keeps believing in a dead leader and votes for nobody. But its requests are not
- * sent. */
+ * sent. A leader that is held sends nothing, because another node may lead in its term. */
 static bool holds_back(struct guard *guard, const struct raft_message *message)
 {
+    if (guard->raft->state == RAFT_LEADER) return is_held(guard);
     if (message->type != RAFT_REQUEST_VOTE || !guard_is_unfit(guard)) return false;
     raft_time patience = (raft_time)UNFIT_PATIENCE * guard->raft->election_timeout;
     return guard->real.time(guard->raft->io) - guard->heard < patience;

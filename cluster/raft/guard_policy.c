@@ -33,7 +33,7 @@ static void update_readiness(struct guard *guard)
 static bool takes_commands(const struct guard *guard)
 {
     const struct raft *raft = guard->raft;
-    return !guard_is_unfit(guard) && raft->state == RAFT_LEADER &&
+    return !guard_is_unfit(guard) && raft->state == RAFT_LEADER && !is_held(guard) &&
            guard->ready_term == raft->current_term && raft_transferee(raft) == 0;
 }
 

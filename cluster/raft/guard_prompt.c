@@ -26,7 +26,7 @@ struct guard_follower *guard_follower_of(struct guard *guard, raft_id id)
     for (size_t i = 0; i < guard->followers_count; i++) {
         if (guard->followers[i].id == id) return &guard->followers[i];
     }
-    if (guard->followers_count == GUARD_SERVERS_MAX) return NULL;
+    if (guard->followers_count == GUARD_SERVERS_MAX) guard->followers_count = 0;
     struct guard_follower *follower = &guard->followers[guard->followers_count++];
     *follower = (struct guard_follower){.id = id};
     return follower;
@@ -37,7 +37,6 @@ void guard_note_sent(struct guard *guard, const struct raft_message *message)
     const struct raft_append_entries *entries = &message->append_entries;
     if (message->type != RAFT_APPEND_ENTRIES || entries->term != guard->raft->current_term) return;
     struct guard_follower *follower = guard_follower_of(guard, message->server_id);
-    if (follower == NULL) return;
     raft_index usable = usable_commit(entries);
     if (usable > follower->commit_sent) follower->commit_sent = usable;
     if (entries->version != RAFT_CODEC_NO_RESPONSE)
@@ -89,7 +88,7 @@ static void send_heartbeats(struct guard *guard, wants_fn wants, unsigned char v
         if (server->id == raft->id || server->role == RAFT_SPARE) continue;
         if (raft_match_index(raft, server->id, &match) != 0 || match == 0) continue;
         const struct guard_follower *follower = guard_follower_of(guard, server->id);
-        if (follower != NULL && wants(guard, follower, match)) {
+        if (wants(guard, follower, match)) {
             send_heartbeat(guard, server, match, version);
         }
     }

@@ -56,7 +56,8 @@ bool node_has_leader(const struct node *node)
 
 static bool says_unfit(const struct neighbour *neighbour)
 {
-    return (neighbour->last.flags & (HEARTBEAT_CATCHING_UP | HEARTBEAT_DISK_FULL)) != 0;
+    unsigned unfit = HEARTBEAT_CATCHING_UP | HEARTBEAT_DISK_FULL | HEARTBEAT_COPIED;
+    return (neighbour->last.flags & unfit) != 0;
 }
 
 bool node_may_succeed(const struct node *node, const struct neighbour *other)

@@ -252,6 +252,7 @@ static bool open_raft(struct node *node, const char *path)
                                                 .on_fatal = on_guard_fatal,
                                                 .on_change = on_guard_change,
                                                 .on_retry = on_retry,
+                                                .is_held = node_is_held,
                                                 .may_receive = may_receive};
     const struct fsm_handler fsm_handler = {.owner = node,
                                             .on_event = on_event,
@@ -371,7 +372,7 @@ void node_raft_start(struct node *node, bool must_bootstrap)
     node_enter(node, NODE_RUNNING);
     node->raft_is_open = true;
     heartbeats_begin(&node->heartbeats, clock_ms());
-    node_history_start(node);
+    node_rollback_start(node);
     if (must_bootstrap) bootstrap(node);
     rv = raft_start(&node->raft);
     if (rv != 0) cannot_start(node, path, rv);

@@ -20,6 +20,7 @@
 #include "pages/socket.h"
 #include "site/site.h"
 #include "web/assets.h"
+#include "web/ws.h"
 
 enum { BOT_ROOMS_POLL_MS = 5 };
 
@@ -212,6 +213,24 @@ static bool find_room(struct request_context *ctx, const struct route *route)
            catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL;
 }
 
+/* Old data may have removed texts and revoked tokens. Only the first report tells if it is old. */
+static bool needs_newer_data(const struct request_context *ctx)
+{
+    const struct report *report = ctx->thread->report;
+    if (ctx->route == ROUTE_NONE || (report != NULL && !report->cluster.is_old)) return false;
+    enum route_access access = handlers[ctx->route].access;
+    if (access == FOR_ADMINS) return ctx->route == ROUTE_BACKUP || ctx->route == ROUTE_ANY_FILE;
+    return access != FOR_ALL && access != FOR_PROBES && access != FOR_MONITORS &&
+           access != FOR_TRUSTED;
+}
+
+static void reject_as_old(struct request_context *ctx, const struct http_request *request)
+{
+    bool is_page = !is_api(request) && !is_for_tools((int)ctx->route);
+    if (is_page ? site_is_closed(ctx, request) : context_is_starting(ctx)) return;
+    context_error(ctx, 503, "catching_up", "This node's data is out of date. Try another node.");
+}
+
 static void wait_for_events(struct request_context *ctx, const struct http_request *request);
 
 static void dispatch(struct request_context *ctx, const struct http_request *received)
@@ -234,6 +253,10 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
     /* A token opens only the API: no pages, and nothing for administrators. */
     if (skipped_login && (match->is_admin || !is_api(request))) is_hidden = true;
     if (route != NULL && !is_hidden) ctx->route = (enum web_route)route->id;
+    if (needs_newer_data(ctx)) {
+        reject_as_old(ctx, request);
+        return;
+    }
     if (!find_caller(ctx, request, skipped_login, &error)) {
         if (error.problem == AUTH_AHEAD)
             wait_for_events(ctx, received);
@@ -398,7 +421,11 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
 static void on_message(void *owner, struct conn *conn, struct slice text)
 {
     struct browser *browser = conn_user(conn);
-    (void)owner;
+    const struct api *api = owner;
+    if (api->thread->report->cluster.is_old) {
+        conn_close(conn, WS_RESTART, CONN_END_DRAIN);
+        return;
+    }
     int code = channel_receive(&browser->socket.channel, text);
     if (code != 0) conn_close(conn, code, CONN_END_PROTOCOL);
 }

@@ -97,6 +97,8 @@ struct config {
         char join_token[JOIN_TOKEN_MAX + 1];
         uint32_t heartbeat_ms, election_timeout_ms;
         bool heal;
+        uint32_t boot_wait_ms;        /* UINT32_MAX: forever */
+        char boot_id[64];             /* of this machine, and no setting; empty: unknown */
         struct peer peers[PEERS_MAX]; /* sorted, including this node */
         size_t peers_count;           /* 0 = a single node */
     } cluster;

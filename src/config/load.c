@@ -2,6 +2,7 @@
  * last one that has a value wins. Shared settings and copies then fill in the rest. */
 #include "config/load.h"
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/options.h"
 #include "config/config.h"
@@ -25,7 +26,7 @@ static void read_environment(struct load *load, char *const *environment)
         struct slice key = slice_cut(&value, '=');
         if (!slice_starts(key, slice_of("LIVETEA_"))) continue;
         if (slice_is(key, "LIVETEA_CONFIG") || slice_is(key, "LIVETEA_NODE") ||
-            slice_is(key, "LIVETEA_TOKEN"))
+            slice_is(key, "LIVETEA_TOKEN") || slice_is(key, "LIVETEA_BOOT_ID"))
             continue;
 
         size_t i = 0;
@@ -89,6 +90,17 @@ static const char *read_options(struct load *load, const struct config_input *in
 
 /* ---- loading ---- */
 
+/* The systemd unit hides the kernel's file, and passes the id without its dashes. */
+static void read_boot_id(struct config *config)
+{
+    LOCAL_BUF(file, sizeof config->cluster.boot_id);
+    const char *given = options_variable(config->input.environment, "LIVETEA_BOOT_ID");
+    if (given == NULL) (void)file_load("/proc/sys/kernel/random/boot_id", &file, NULL);
+    struct slice id = given == NULL ? buf_slice(&file) : slice_from(given);
+    for (size_t i = 0, len = 0; i < id.len && len + 1 < sizeof config->cluster.boot_id; i++)
+        if (id.at[i] != '-' && id.at[i] != '\n') config->cluster.boot_id[len++] = id.at[i];
+}
+
 static void read_all(struct load *load, const struct config_input *input)
 {
     load->config->input = *input;
@@ -98,6 +110,7 @@ static void read_all(struct load *load, const struct config_input *input)
     load_file(load, file == NULL ? CONFIG_DEFAULT_FILE : file, file != NULL);
     read_environment(load, input->environment);
     read_options(load, input, false);
+    read_boot_id(load->config);
 }
 
 /* Adds the shared settings that caused errors to `is_ignored`, or all if the errors name none.

@@ -407,6 +407,11 @@ const struct setting settings[] = {
     {"cluster", "heal", "BOOL", SWITCH_AT(cluster.heal), .fallback = "true",
      .help = "A node whose data is old, damaged or missing repairs it from the other nodes. With "
              "false, it exits with code 3 instead."},
+    {"cluster", "boot_wait", "TIME", DURATION_AT(cluster.boot_wait_ms, 0, 24 * 3600000),
+     .fallback = "60s", .may_be_forever = true,
+     .help = "After a boot, a node waits at most this long, or \"forever\", to hear the others, "
+             "because its disk may be an old image. After a change of cluster.advertise, it waits "
+             "without a limit. 0 turns both waits off."},
     {"store", "keep_log", "N", COUNT_AT(store.keep_log, 64, 1000000), .fallback = "8192",
      .sharing = SHARE_AT_START,
      .help =
@@ -650,8 +655,13 @@ static const char *set_number(void *place, const struct setting *setting, struct
     static _Thread_local char error_message[128];
     uint64_t value;
     bool is_size = setting->kind == SETTING_SIZE, is_duration = setting->kind == SETTING_DURATION;
+    if (setting->may_be_forever && ascii_is(text, "forever")) {
+        *(uint32_t *)place = UINT32_MAX;
+        return NULL;
+    }
     if (is_duration && !setting_duration(text, &value))
-        return "must be a time with its unit, like 250ms, 30s, 5m or 1h";
+        return setting->may_be_forever ? "must be a time with its unit, like 60s, or 0 or forever"
+                                       : "must be a time with its unit, like 250ms, 30s, 5m or 1h";
     if (is_size && !setting_size(text, &value)) return "must be a size, like 64KiB, 1MiB or 1GiB";
     if (!is_size && !is_duration && !slice_to_u64(text, &value)) return "must be a whole number";
     if (value < setting->min || value > setting->max) {
@@ -728,7 +738,12 @@ void setting_show(struct buf *out, const struct config *config, const struct set
     switch (setting->kind) {
     case SETTING_TEXT: buf_add(out, slice_from(value)); break;
     case SETTING_COUNT: buf_add_u64(out, *(const uint32_t *)value); break;
-    case SETTING_DURATION: setting_add_duration(out, *(const uint32_t *)value); break;
+    case SETTING_DURATION:
+        if (*(const uint32_t *)value == UINT32_MAX)
+            buf_add(out, slice_of("forever"));
+        else
+            setting_add_duration(out, *(const uint32_t *)value);
+        break;
     case SETTING_SIZE: setting_add_size(out, *(const uint64_t *)value); break;
     case SETTING_SWITCH: buf_add(out, slice_from(*(const bool *)value ? "true" : "false")); break;
     case SETTING_CHOICE: buf_add(out, slice_from(setting->choices[*(const int *)value])); break;

@@ -10,6 +10,7 @@
  *   joined/   the settings that came with a join token (config/welcome.h)
  *   shared-settings  a copy of the shared settings in the history (config/shared.h)
  *   TOKENS    used join tokens that this node has issued (cluster/members/node_admit.h)
+ *   BOOT      where this node last ran (cluster/members/boot_file.h)
  *   ADDRESSES the members' addresses, once one has changed (cluster/members/node_members.h)
  *   raft/     libraft's log
  *   history/  the event store

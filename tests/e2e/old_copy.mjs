@@ -8,9 +8,10 @@ import { deadline, until } from '../lib/wait.mjs';
 
 const refusal = /is an older copy of this node's data.*livetea members remove/;
 
-describe('P2: an older copy of a directory', () => {
+describe('P2: an older copy of a directory, without healing', () => {
   let cluster;
-  before(async () => { cluster = await Cluster.start({ nodes: 3 }); }, { timeout: deadline(60_000) });
+  const options = ['--cluster-heal=false', '--cluster-boot-wait', '0'];
+  before(async () => { cluster = await Cluster.start({ options }); }, { timeout: deadline(60_000) });
   after(() => cluster?.down(), { timeout: deadline(60_000) });
 
   const copyOf = node => `${node.dataDir}.old`;

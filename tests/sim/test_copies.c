@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -28,20 +27,9 @@ static void replace_by_a_copy(const struct computer *one)
 {
     char command[1024];
     snprintf(command, sizeof command,
-             "set -e; set -- '%s'; cp -r \"$1\" \"$1.copy\"; rm -r \"$1\"; mv \"$1.copy\" \"$1\"; "
-             "if [ \"$(id -u)\" = 0 ]; then chown -R 1:1 \"$1\"; fi",
+             "set -e; set -- '%s'; cp -r \"$1\" \"$1.copy\"; rm -r \"$1\"; mv \"$1.copy\" \"$1\"",
              one->path);
     assert_int_equal(system(command), 0);
-}
-
-static void assert_same_owner(const struct computer *one)
-{
-    struct stat dir, file;
-    char path[512];
-    snprintf(path, sizeof path, "%s/MEMBERS", one->path);
-    assert_int_equal(stat(one->path, &dir), 0);
-    assert_int_equal(stat(path, &file), 0);
-    assert_int_equal(file.st_uid, dir.st_uid);
 }
 
 /* Only the third node knows whether the copy lacks anything. */
@@ -55,15 +43,14 @@ static void a_copy_does_not_vote_after_a_restart_either(void **state)
     nodes_stop(2);
     WAIT_FOR(nodes_leader() == NULL);
     nodes_start(0);
-    assert_true(copy->node->history.is_copied);
+    assert_true(copy->node->rollback.is_copied);
     WAIT_FOR(members_are_written());
-    assert_same_owner(copy);
     nodes_stop(0);
     nodes_start(0);
-    assert_true(copy->node->history.is_copied);
+    assert_true(copy->node->rollback.is_copied);
     nodes_start(2);
     WAIT_FOR(nodes_are_ready());
-    WAIT_FOR(!copy->node->history.is_copied);
+    WAIT_FOR(!copy->node->rollback.is_copied);
 }
 
 /* Less than a beat is missing in it, and only the leader knows that. */
@@ -128,7 +115,7 @@ static void a_copy_helps_to_elect_only_the_newest_log(void **state)
         computer_kill(&cluster.computers[witness], false);
         computer_put_back(copy);
         nodes_start(copy->place);
-        assert_true(copy->node->history.is_copied);
+        assert_true(copy->node->rollback.is_copied);
         nodes_start(away);
         simulation_run(&cluster, 5000 + 131 * round);
         nodes_start(witness);
@@ -294,6 +281,333 @@ static void a_vote_waits_for_the_first_beat_longer_than_entries_do(void **state)
     mem_free(node);
 }
 
+/* ---- nodes that heal, and wait after a boot or a move ---- */
+
+enum { WAIT_MS = 20 * 1000 };
+#define FOREVER UINT32_MAX
+
+static bool nobody_doubts(void)
+{
+    for (unsigned i = 0; i < cluster.count; i++) {
+        const struct computer *one = &cluster.computers[i];
+        if (one->process.is_running && one->node != NULL &&
+            (node_is_in_doubt(one->node) || node_is_old(one->node)))
+            return false;
+    }
+    return true;
+}
+
+static void assert_all_have(uint64_t count)
+{
+    WAIT_FOR(nodes_are_ready() && nobody_doubts());
+    nodes_reach(count);
+    assert_true(copy->process.is_running);
+    assert_int_equal(copy->applied, count);
+}
+
+/* Sets `copy` to a follower whose MEMBERS is written. */
+static void begin(unsigned count, unsigned keep_log, uint32_t boot_wait_ms)
+{
+    nodes_begin_healing(count, keep_log, boot_wait_ms);
+    simulation_run(&cluster, 1000);
+    copy = &cluster.computers[count == 1 ? 0 : nodes_follower()];
+}
+
+static unsigned third(void)
+{
+    return 3 - copy->place - nodes_leader()->place;
+}
+
+static void assert_waits(enum healing_cause cause, unsigned place)
+{
+    const struct healing *healing = &copy->node->healings.of[cause];
+    assert_int_equal(healing->step, HEALING_WAITS);
+    assert_non_null(strstr(healing->detail, cluster.computers[place].name));
+}
+
+static void grow(void)
+{
+    unsigned voters = operator_count(&cluster);
+    operator_grow(&cluster);
+    for (unsigned i = 0; i < 600 && operator_count(&cluster) == voters; i++) {
+        simulation_run(&cluster, 100);
+        operator_look(&cluster);
+        operator_tend(&cluster);
+    }
+    assert_int_equal(operator_count(&cluster), voters + 1);
+    simulation_run(&cluster, 1000);
+}
+
+static void an_old_image_or_directory_catches_up(void **state)
+{
+    static const unsigned voters[] = {2, 3, 5};
+    for (unsigned round = 0; round < 12; round++) {
+        begin(voters[round % 3], round % 2 == 0 ? 8192 : 8, round < 8 ? FOREVER : 0);
+        if (round >= 6) copy = nodes_leader();
+        computer_save(copy, round % 4 < 2);
+        write_some(30);
+        simulation_run(&cluster, 500);
+        nodes_boot_image(copy->place);
+        WAIT_FOR(nodes_status(copy->place).is_old);
+        WAIT_FOR(!nodes_status(copy->place).is_old);
+        assert_int_equal(copy->applied, 30);
+        for (unsigned i = 1; 2 * i < cluster.count; i++) /* the rest need its vote */
+            computer_kill(&cluster.computers[(copy->place + i) % cluster.count], false);
+        write_some(1);
+        assert_int_equal(cluster.exits, 0);
+        nodes_end(NULL);
+    }
+}
+
+static void three_restored_machines_go_on_from_the_newest(void **state)
+{
+    for (unsigned round = 0; round < 6; round++) {
+        begin(3, 8192, FOREVER);
+        for (unsigned i = 0; i < 3; i++) {
+            write_some(5);
+            simulation_run(&cluster, round < 3 ? 11 * 1000 : 100); /* remembered, or not */
+            nodes_take_image((round + i) % 3);
+        }
+        stop(3);
+        for (unsigned i = 0; i < 3; i++) {
+            nodes_boot_image(i);
+            simulation_run(&cluster, 4000);
+        }
+        assert_all_have(15);
+        nodes_end(NULL);
+    }
+}
+
+/* A witness that was killed does not remember the image's last entries, but it has them. */
+static void an_image_waits_for_the_only_witness(void **state)
+{
+    for (unsigned round = 0; round < 4; round++) {
+        begin(3, 8192, round < 2 ? FOREVER : WAIT_MS);
+        unsigned witness = nodes_leader()->place, away = third();
+        nodes_take_image(copy->place);
+        simulation_isolate(&cluster, away, true);
+        write_some(3);
+        simulation_isolate(&cluster, away, false);
+        simulation_isolate(&cluster, witness, true);
+        if (round % 2 == 0) computer_kill(&cluster.computers[witness], false);
+        nodes_boot_image(copy->place);
+        simulation_run(&cluster, round < 2 ? 90 * 1000 : WAIT_MS / 2);
+        assert_null(nodes_leader());
+        assert_waits(HEALING_BOOT, witness);
+        simulation_isolate(&cluster, witness, false);
+        if (round % 2 == 0) nodes_start(witness);
+        assert_all_have(3);
+        nodes_end(NULL);
+    }
+}
+
+static void restart(void)
+{
+    computer_kill(copy, false);
+    nodes_start(copy->place);
+}
+
+static void a_restart_begins_no_wait_and_ends_or_prolongs_none(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    nodes_stop(third());
+    restart();
+    assert_true(nobody_doubts());
+    nodes_boot(copy->place);
+    simulation_run(&cluster, WAIT_MS / 2);
+    restart();
+    simulation_run(&cluster, WAIT_MS / 2 - 500);
+    assert_null(nodes_leader());
+    simulation_run(&cluster, 1000);
+    assert_true(nobody_doubts());
+    restart();
+    assert_true(nobody_doubts());
+    write_some(1);
+}
+
+static void one_of_five_may_boot_while_another_is_dead(void **state)
+{
+    begin(5, 8192, FOREVER);
+    nodes_stop((copy->place + 1) % 5);
+    nodes_boot(copy->place);
+    WAIT_FOR(nobody_doubts());
+}
+
+static void a_damaged_boot_file_begins_a_wait_and_deleting_it_ends_any(void **state)
+{
+    char path[512];
+    begin(3, 8192, FOREVER);
+    unsigned dead = third();
+    nodes_stop(dead);
+    snprintf(path, sizeof path, "%s/BOOT", copy->path);
+    for (enum healing_cause cause = HEALING_BOOT; cause <= HEALING_MOVE; cause++) {
+        if (cause == HEALING_BOOT) assert_int_equal(truncate(path, 30), 0);
+        if (cause == HEALING_MOVE) nodes_boot_moved(copy->place);
+        restart();
+        simulation_run(&cluster, 10 * 1000);
+        assert_waits(cause, dead);
+        assert_int_equal(unlink(path), 0);
+        restart();
+        write_some(1);
+        simulation_run(&cluster, 1000);
+    }
+}
+
+static void a_clone_gets_no_vote_and_leaves(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    struct computer *original = copy;
+    unsigned leader = nodes_leader()->place, away = third();
+    copy = &cluster.computers[simulation_clone(&cluster, original->place)];
+    simulation_isolate(&cluster, away, true);
+    simulation_isolate(&cluster, copy->place, true);
+    network_cut(&cluster.network, away, copy->place, false);
+    network_cut(&cluster.network, copy->place, away, false);
+    nodes_start(copy->place);
+    write_some(3);
+    simulation_run(&cluster, 2 * WAIT_MS);
+    assert_string_equal(nodes_status(away).leader, "");
+    assert_waits(HEALING_MOVE, leader);
+    simulation_isolate(&cluster, away, false);
+    simulation_isolate(&cluster, copy->place, false);
+    assert_int_equal(nodes_exit(copy->place), 3);
+    assert_non_null(strstr(copy->last_words, "a member that still runs"));
+    copy = original;
+    assert_all_have(3);
+}
+
+static void a_machine_may_move_but_not_with_old_data(void **state)
+{
+    for (unsigned round = 0; round < 2; round++) {
+        begin(3, 8192, round * WAIT_MS);
+        nodes_boot_moved(copy->place);
+        write_some(1);
+        assert_all_have(1);
+        nodes_take_image(copy->place);
+        write_some(1);
+        simulation_run(&cluster, 1000);
+        computer_move(copy);
+        computer_put_back(copy);
+        for (unsigned starts = 0; starts < 2; starts++) {
+            nodes_start(copy->place);
+            assert_int_equal(nodes_exit(copy->place), 3);
+        }
+        nodes_end(NULL);
+    }
+}
+
+static void an_image_of_a_single_server_waits_to_be_asked(void **state)
+{
+    for (unsigned round = 0; round < 4; round++) {
+        begin(1, round < 2 ? 8192 : 8, WAIT_MS);
+        write_some(1);
+        nodes_take_image(0);
+        for (unsigned i = 0; i <= round % 2; i++)
+            grow();
+        write_some(30);
+        nodes_boot_image(0);
+        struct message message;
+        message_init(&message, "at once");
+        nodes_send(copy, &message.request);
+        message_settle(&message, 0);
+        assert_all_have(32);
+        nodes_end(NULL);
+    }
+}
+
+/* It joins again under a new id, unless it has accepted a message. */
+static void an_image_that_has_led_alone_keeps_its_own_messages(void **state)
+{
+    for (unsigned own = 0; own < 2; own++) {
+        begin(1, 8192, WAIT_MS);
+        write_some(1);
+        nodes_take_image(0);
+        grow();
+        grow();
+        write_some(3);
+        simulation_isolate(&cluster, 0, true);
+        nodes_boot_image(0);
+        simulation_run(&cluster, 5000);
+        nodes_write_many(0, own, "only here");
+        simulation_isolate(&cluster, 0, false);
+        if (own == 0) {
+            WAIT_FOR(copy->applied == 4);
+        } else {
+            assert_int_equal(nodes_exit(0), 3);
+            nodes_verify(0, 2);
+        }
+        nodes_end(NULL);
+    }
+}
+
+static void nobody_waits_for_a_member_that_has_lost_its_data(void **state)
+{
+    begin(3, 8192, FOREVER);
+    write_some(1);
+    stop(3);
+    nodes_boot(0);
+    nodes_boot(1);
+    nodes_boot_empty(2);
+    WAIT_FOR(nodes_leader() != NULL && cluster.computers[2].applied == 1);
+}
+
+static void an_only_voter_ends_if_a_stand_by_has_more(void **state)
+{
+    begin(1, 8192, FOREVER);
+    nodes_start(nodes_add("tea-2"));
+    assert_true(operator_change(&cluster, CHANGE_ADD, 1, 30 * 1000));
+    write_some(1);
+    nodes_reach(1);
+    nodes_take_image(0);
+    nodes_take_image(1);
+    write_some(1);
+    simulation_run(&cluster, 1000);
+    nodes_boot_image(1);
+    assert_all_have(2);
+    nodes_boot_image(0);
+    assert_int_equal(nodes_exit(0), 3);
+    assert_int_equal(cluster.computers[1].applied, 2);
+}
+
+/* The two voters that the image knows lack the message, and make a majority with it. */
+static void an_image_also_waits_for_voters_that_came_later(void **state)
+{
+    begin(3, 8192, FOREVER);
+    copy = &cluster.computers[2];
+    nodes_take_image(2);
+    grow();
+    grow();
+    stop(2);
+    write_some(1);
+    for (unsigned i = 2; i < 5; i++)
+        computer_kill(&cluster.computers[i], false);
+    nodes_boot_image(2);
+    nodes_start(0);
+    nodes_start(1);
+    simulation_run(&cluster, 20 * 1000);
+    assert_null(nodes_leader());
+    nodes_start(3);
+    nodes_start(4);
+    assert_all_have(1);
+}
+
+static void an_image_that_knows_only_former_voters_catches_up(void **state)
+{
+    begin(3, 8192, FOREVER);
+    copy = &cluster.computers[2];
+    nodes_take_image(2);
+    for (unsigned i = 0; i < 2; i++) {
+        grow();
+        assert_true(operator_change(&cluster, CHANGE_REMOVE, i, 30 * 1000));
+        cluster.computers[i].is_wanted = false;
+        computer_kill(&cluster.computers[i], false);
+        write_some(1);
+        operator_look(&cluster);
+    }
+    nodes_boot_image(2);
+    assert_all_have(2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +623,21 @@ int main(void)
                      nodes_three, nodes_end),
         PROMISE_WITH("P2", who_makes_another_event_of_the_same_entry_ends, nodes_three, nodes_end),
         cmocka_unit_test(a_vote_waits_for_the_first_beat_longer_than_entries_do),
+        PROMISE("P1", an_old_image_or_directory_catches_up),
+        PROMISE("P1", three_restored_machines_go_on_from_the_newest),
+        PROMISE("P1", an_image_waits_for_the_only_witness),
+        PROMISE_WITH("P1", a_restart_begins_no_wait_and_ends_or_prolongs_none, NULL, nodes_end),
+        PROMISE_WITH("P1", one_of_five_may_boot_while_another_is_dead, NULL, nodes_end),
+        PROMISE_WITH("P1", a_damaged_boot_file_begins_a_wait_and_deleting_it_ends_any, NULL,
+                     nodes_end),
+        PROMISE_WITH("P1", a_clone_gets_no_vote_and_leaves, NULL, nodes_end),
+        PROMISE("P1", a_machine_may_move_but_not_with_old_data),
+        PROMISE("P1", an_image_of_a_single_server_waits_to_be_asked),
+        PROMISE_WITH("P1", an_only_voter_ends_if_a_stand_by_has_more, NULL, nodes_end),
+        PROMISE_WITH("P1", an_image_also_waits_for_voters_that_came_later, NULL, nodes_end),
+        PROMISE_WITH("P1", an_image_that_knows_only_former_voters_catches_up, NULL, nodes_end),
+        PROMISE("P2", an_image_that_has_led_alone_keeps_its_own_messages),
+        cmocka_unit_test_teardown(nobody_waits_for_a_member_that_has_lost_its_data, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

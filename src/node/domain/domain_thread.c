@@ -959,6 +959,8 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .heartbeat_ms = config->cluster.heartbeat_ms,
         .election_timeout_ms = config->cluster.election_timeout_ms,
         .may_heal = config->cluster.heal,
+        .boot_wait_ms = config->cluster.boot_wait_ms,
+        .boot_id = config->cluster.boot_id,
     };
     return node_start(&domain->node, &node_options, errmsg);
 }

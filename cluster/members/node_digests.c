@@ -1,0 +1,64 @@
+#include "cluster/members/node_digests.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "cluster/node_state.h"
+
+enum { DIFFERS_MS = 1000 }; /* enough for a status heartbeat from every node */
+
+/* Compares our event with the one in `with`'s last status heartbeat. If we do not have it on disk
+ * yet, a later tick does. */
+static void compare(struct node *node, struct neighbour *with)
+{
+    struct digest mine;
+    uint64_t number = with->compared.number;
+    if (number == 0 || node->fsm.has_gap || number > node->options.chat->number) return;
+    if (fsm_digest(&node->fsm, number, &mine) != 0) return;
+    bool differs = memcmp(&mine, &with->compared.digest, sizeof mine) != 0;
+    with->compared.number = 0;
+    if (differs)
+        node_note_difference(node, with->id, number);
+    else
+        with->differs_at = 0;
+}
+
+/* Returns the node for which this one must end, or NULL. */
+static const struct neighbour *contradicted_by(const struct node *node, uint64_t now_ms)
+{
+    const struct neighbour *leader = NULL, *any = NULL;
+    size_t voters = node_votes(node, node->id), with_us = voters, against_us = 0;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        bool differs = other->differs_at != 0;
+        bool counts = node_votes(node, other->id);
+        voters += counts;
+        with_us += counts && !differs && neighbour_is_up(other);
+        if (!differs || now_ms - other->differs_since_ms < DIFFERS_MS) continue;
+        against_us += counts;
+        any = other;
+        if (other->id == node->leadership.leader) leader = other;
+    }
+    if (2 * against_us > voters) return any;
+    return 2 * with_us > voters ? NULL : leader;
+}
+
+void node_digests_tick(struct node *node, uint64_t now_ms)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        compare(node, &node->heartbeats.neighbours[i]);
+    const struct neighbour *other = contradicted_by(node, now_ms);
+    if (other == NULL) return;
+    node_fatal_data(
+        node, "the history in %s is not the cluster's: event %" PRIu64 " is a different one on %s",
+        node->options.dir->path, other->differs_at, other->name);
+}
+
+void node_digests_heard(struct neighbour *from)
+{
+    if (from->last.number == 0 || from->compared.number != 0) return;
+    /* Compare a node that is catching up later: reading old events is slow. */
+    if ((from->last.flags & HEARTBEAT_CATCHING_UP) != 0) return;
+    from->compared.number = from->last.number;
+    from->compared.digest = from->last.digest;
+}

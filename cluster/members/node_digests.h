@@ -1,0 +1,13 @@
+/* Ends the process with exit code 3 if this node's history is not the cluster's. That is never
+ * healed, because only this node may have those messages.
+ *
+ * A status heartbeat carries the number and the digest of the newest event. If the digests of an
+ * event differ for DIFFERS_MS, the node that a majority contradicts ends. Without a majority, a
+ * follower believes its leader. A node that lacks events notices a difference when the events that
+ * it fetches do not continue its own. */
+#pragma once
+#include "cluster/gossip/heartbeat.h"
+
+/* Call it after each status heartbeat. */
+void node_digests_heard(struct neighbour *from);
+void node_digests_tick(struct node *node, uint64_t now_ms);
