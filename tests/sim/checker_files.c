@@ -125,10 +125,36 @@ void check_files_event(struct simulation *simulation, const struct event *event)
     }
 }
 
+static bool is_at_a_voter(const struct simulation *simulation, const struct known_file *file,
+                          const struct computer *except)
+{
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *computer = &simulation->computers[i];
+        if (computer != except && computer->is_member && known_file_is_durable(file, computer))
+            return true;
+    }
+    return false;
+}
+
 void check_files_wiped(const struct computer *computer)
 {
-    for (struct known_file *file = computer->simulation->files; file != NULL; file = file->next)
+    for (struct known_file *file = computer->simulation->files; file != NULL; file = file->next) {
         file->wiped |= 1u << computer->place;
+        /* Its path is unknown until it has an event. */
+        bool may_have = file->number == 0 || known_file_is_durable(file, computer);
+        if (may_have && !is_at_a_voter(computer->simulation, file, computer))
+            file->was_last_wiped = true;
+    }
+}
+
+bool known_file_is_destroyed(const struct simulation *simulation)
+{
+    for (const struct known_file *file = simulation->files; file != NULL; file = file->next) {
+        bool is_needed = file->number != 0 && !file->is_removed;
+        if (is_needed && file->was_last_wiped && !is_at_a_voter(simulation, file, NULL))
+            return true;
+    }
+    return false;
 }
 
 /* A copy that people have destroyed counts, unless `is_strict`. */

@@ -17,7 +17,8 @@ struct known_file {
     uint64_t number;           /* of the event that lists it; 0: none */
     struct command_id command; /* of that event */
     bool is_acknowledged, is_removed;
-    unsigned wiped; /* a bit for each computer whose directory was replaced since the upload */
+    bool was_last_wiped; /* a directory was replaced when no other voter had the file */
+    unsigned wiped;      /* a bit for each computer whose directory was replaced since the upload */
 };
 
 /* The upload began at `began_ms`, by some wall clock. */
@@ -30,11 +31,14 @@ void known_file_path(char out[FILE_PATH_SIZE], const struct known_file *file,
                      const struct computer *computer);
 /* Has the computer synced it, with the right bytes? */
 bool known_file_is_durable(const struct known_file *file, const struct computer *computer);
+/* Have people destroyed the last copy of a file that a message needs? */
+bool known_file_is_destroyed(const struct simulation *simulation);
 
 /* A node has applied the event. */
 void check_files_event(struct simulation *simulation, const struct event *event);
 /* The computer acknowledges the event with this number. */
 void check_files_acknowledged(const struct computer *computer, uint64_t number);
+/* The computer's directory is about to be replaced. */
 void check_files_wiped(const struct computer *computer);
 /* A FILE_READ or FILE_APPEND has ended at the computer. */
 void check_files_result(const struct computer *computer, const struct known_file *file,

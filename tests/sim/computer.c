@@ -11,6 +11,7 @@
 #include "cluster/gossip/heartbeat.h"
 #include "cluster/replicate/propose.h"
 #include "computer_counts.h"
+#include "healings.h"
 #include "loop.h"
 #include "simulation.h"
 #include "store/read_all.h"
@@ -110,6 +111,8 @@ static void on_event(void *owner, const struct event *event, struct shared *byte
     computer->is_in_entry = true;
     if (event->number != computer->applied + 1) process_exit(99, "an event is missing");
     add_line(computer, event);
+    ledger_event(computer, event);
+    if (computer->simulation->schedule.is_halted) process_exit(-1, "the run has ended");
     count_kind(computer, event);
     computer_counts_event(computer, event);
     check_files_event(computer->simulation, event);
@@ -371,6 +374,8 @@ static void end_turn(struct process *process)
     loop_turn(process);
     computer_tell_files(computer_of(process));
     check_commit(computer_of(process));
+    ledger_turn(computer_of(process));
+    healings_turn(computer_of(process));
 }
 
 /* What the kernel does when a process has ended. */
@@ -405,7 +410,7 @@ static void check_exit(const struct computer *computer)
     struct simulation *simulation = computer->simulation;
     bool is_removed = strstr(computer->last_words, "was removed from") != NULL;
     bool is_right = computer->exit_code < 3 || computer->exit_code == OUT_OF_MEMORY ||
-                    computer->is_odd || is_removed;
+                    (computer->exit_code == 3 && (computer->is_odd || is_removed));
     if (is_right || simulation->complaint[0] != '\0') return;
     snprintf(simulation->complaint, sizeof simulation->complaint, "%s exits %d: %s", computer->name,
              computer->exit_code, computer->last_words);
@@ -414,6 +419,8 @@ static void check_exit(const struct computer *computer)
 static void on_ended(struct process *process, int exit_code, const char *error_message)
 {
     struct computer *computer = computer_of(process);
+    bool gives_up = exit_code == 3 || computer->dir.rejoin.step == REJOIN_ASKS;
+    if (gives_up && process->has_faulty_files) computer_lose_data(computer);
     if (exit_code == RESTARTS) {
         computer->restarts++;
         clean_up(computer, false, false);
@@ -462,7 +469,8 @@ void computer_free(struct computer *computer)
 bool computer_start(struct computer *computer)
 {
     if (computer->process.is_running) return true;
-    trace(computer->process.schedule, "---- start %s", computer->name);
+    if (computer->process.schedule->is_halted) return false;
+    trace(computer->process.schedule, "---- start %s", computer->process.name);
     computer->is_in_entry = computer->is_removed = computer->is_stopping = false;
     computer->must_end = computer->file_disk.has_struck = false;
     computer->responded = NULL;
@@ -481,7 +489,8 @@ void computer_kill(struct computer *computer, bool is_power_loss)
 {
     computer->boots += is_power_loss;
     if (!computer->process.is_running) return;
-    trace(computer->process.schedule, "---- kill %s", computer->name);
+    trace(computer->process.schedule, "---- %s %s", is_power_loss ? "power off" : "kill",
+          computer->process.name);
     computer->simulation->kills++;
     computer->exit_code = -1;
     clean_up(computer, true, is_power_loss);
@@ -525,30 +534,41 @@ bool computer_status(struct computer *computer, struct cluster_status *status)
 
 void computer_empty(struct computer *computer)
 {
+    check_files_wiped(computer);
     directory_empty(computer->path, &computer->disk.log);
     file_disk_free(&computer->file_disk);
-    check_files_wiped(computer);
     computer->exit_code = 0;
+    computer_lose_data(computer);
+}
+
+void computer_lose_data(struct computer *computer)
+{
+    computer->lost_id = computer->disk.log.id;
     computer->is_odd = true;
+    ledger_lost(computer);
 }
 
 void computer_save(struct computer *computer, bool is_image)
 {
     directory_save(&computer->copy, computer->path, &computer->disk.log, is_image);
+    computer->copy.lost_id = computer->lost_id;
 }
 
 void computer_put_back(struct computer *computer)
 {
     computer->boots += computer->copy.is_image;
+    check_files_wiped(computer);
     directory_put_back(&computer->copy, computer->path, &computer->disk.log);
     file_disk_accept(&computer->file_disk, &computer->process);
-    check_files_wiped(computer);
+    computer->lost_id = computer->copy.lost_id;
     computer->is_odd = true;
+    ledger_put_back(computer);
 }
 
 void computer_move(struct computer *computer)
 {
     computer_kill(computer, true);
+    computer->has_moved = true;
     unsigned moves = ++computer->simulation->network.moves[computer->place];
     snprintf(computer->address, sizeof computer->address, "10.0.%u.%u:7000", moves,
              computer->place + 1);

@@ -6,6 +6,7 @@
 #pragma once
 #include "checker.h"
 #include "cluster/files/files.h"
+#include "cluster/health/healing.h"
 #include "cluster/node.h"
 #include "directory.h"
 #include "file_disk.h"
@@ -30,21 +31,28 @@ struct computer {
     struct directory_copy copy;
     unsigned boots;    /* how often it has lost power */
     unsigned restarts; /* of its node inside a process */
+    raft_id lost_id;   /* a fault has made this member's data in the directory useless; or 0 */
+    bool is_clone;     /* it has another computer's name, and nobody tends it */
+    bool has_moved;    /* some member may not know its new address yet */
     bool is_odd;       /* somebody has touched its directory */
     int exit_code;     /* of the last process: -1 if it was killed */
     char last_words[1024];
 
-    unsigned told[CLUSTER_OTHER_HISTORY + 1]; /* cluster events by kind */
-    char heir[NODE_NAME_MAX + 1];             /* who last took over leadership from it */
+    unsigned told[CLUSTER_OTHER_HISTORY + 1];        /* cluster events by kind */
+    char heir[NODE_NAME_MAX + 1];                    /* who last took over leadership from it */
+    enum healing_step healing_steps[HEALING_CAUSES]; /* the last ones that it has reported */
+    uint64_t healing_lives[HEALING_CAUSES];          /* the process that reported each */
 
     /* Settings for the next start */
-    bool is_member;   /* a voter, as far as the simulation knows */
-    bool is_listed;   /* a member, with a vote or without */
-    bool is_wanted;   /* it should run, and be a voter */
-    uint64_t ask_ms;  /* when the operator may ask again to make it one */
-    uint64_t away_ms; /* until then the operator leaves it off */
-    bool joins;       /* with cluster.join instead of peers */
-    char peers[512];  /* empty: the right ones */
+    bool is_member;    /* a voter, as far as the simulation knows */
+    bool is_listed;    /* a member, with a vote or without */
+    bool is_wanted;    /* it should run, and be a voter */
+    bool has_voted;    /* the operator has seen it as a voter */
+    bool is_dismissed; /* the operator has asked to remove it */
+    uint64_t ask_ms;   /* when the operator may ask again to make it one */
+    uint64_t away_ms;  /* until then the operator leaves it off */
+    bool joins;        /* with cluster.join instead of peers */
+    char peers[512];   /* empty: the right ones */
     char join[512];
     unsigned store_ms; /* until events are in the store */
     bool is_store_stuck;
@@ -92,6 +100,8 @@ void computer_kill(struct computer *computer, bool is_power_loss);
 void computer_stop(struct computer *computer);
 /* Deletes everything on the disk of a computer that is off. */
 void computer_empty(struct computer *computer);
+/* Notes that a fault has made its directory useless. */
+void computer_lose_data(struct computer *computer);
 /* Copies the directory; see directory.h. */
 void computer_save(struct computer *computer, bool is_image);
 /* Replaces the directory of a computer that is off by that copy. An image needs a boot. */

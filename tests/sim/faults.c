@@ -1,9 +1,10 @@
 #include "faults.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "cluster/health/quorum.h"
-#include "cluster/node_state.h"
+#include "data_faults.h"
 #include "faulty_io.h"
 #include "operator.h"
 
@@ -70,7 +71,8 @@ static unsigned any_member(struct simulation *simulation)
 static unsigned choose_victim(struct simulation *simulation)
 {
     unsigned leader = simulation_leader(simulation);
-    bool hits_leader = leader < simulation->count && draw_chance(&simulation->schedule, 60);
+    bool hits_leader = leader < simulation->count && !simulation->computers[leader].is_clone &&
+                       draw_chance(&simulation->schedule, 60);
     return hits_leader ? leader : any_member(simulation);
 }
 
@@ -103,77 +105,23 @@ static void flicker(struct simulation *simulation)
     }
 }
 
-/* ---- directories ---- */
+/* ---- machines ---- */
 
-/* One lost memory is a fault that the cluster survives; two may be too many. */
-static bool may_be_odd(struct simulation *simulation)
+static void restart(struct computer *victim, bool is_power_loss)
 {
-    for (unsigned i = 0; i < simulation->count; i++)
-        if (simulation->computers[i].is_odd) return false;
-    struct cluster_status status;
-    unsigned leader = simulation_leader(simulation);
-    operator_look(simulation); /* a removal may have been done although nobody heard */
-    if (leader == simulation->count || operator_count(simulation) < 3) return false;
-    return computer_status(&simulation->computers[leader], &status) && !status.is_changing;
+    computer_kill(victim, is_power_loss);
+    computer_start(victim);
 }
 
-static void lose_directory(struct simulation *simulation, struct computer *victim)
+static void advertise_another(struct computer *victim)
 {
-    if (!may_be_odd(simulation)) return;
-    computer_kill(victim, true);
-    computer_empty(victim);
-    if (draw_chance(&simulation->schedule, 50)) computer_start(victim);
-}
-
-/* Do all others that run know which entries it has acknowledged? Its last beat may be older. */
-static bool is_remembered(const struct simulation *simulation, const struct computer *victim)
-{
-    for (unsigned i = 0; i < simulation->count; i++) {
-        const struct computer *other = &simulation->computers[i];
-        if (other == victim || !other->process.is_running) continue;
-        const struct peer_progress *progress = &other->node->history.progress;
-        if (peer_progress_of(progress, victim->node->id).reached.stored <
-            node_raft_durable(victim->node))
-            return false;
-    }
-    return true;
-}
-
-static bool runs_alone(const struct simulation *simulation, const struct computer *victim)
-{
-    for (unsigned i = 0; i < simulation->count; i++) {
-        const struct computer *other = &simulation->computers[i];
-        if (other != victim && other->process.is_running) return false;
-    }
-    return true;
-}
-
-static void put_back(struct simulation *simulation, struct computer *victim)
-{
-    if (!may_be_odd(simulation) || !victim->process.is_running) return;
-    for (unsigned i = 0; i < simulation->count; i++) /* some of them must remember the victim */
-        simulation->computers[i].file_disk.calls_left = 0;
-    bool is_image = draw_chance(&simulation->schedule, 50);
-    computer_save(victim, is_image);
-    /* The others' memory on disk is up to 10 s old (cluster/members/node_rollback.c). */
-    bool is_alone = draw_chance(&simulation->schedule, 50);
-    uint64_t age_ms = is_alone ? 22 * 1000 : 100;
-    simulation_run(simulation, draw_between(&simulation->schedule, age_ms, age_ms + 5000));
-    if (is_alone) computer_kill(&simulation->computers[any_member(simulation)], false);
-    /* An image does not show that it is one, so a loss that nobody remembers stays unnoticed. */
-    for (unsigned ms = 0; is_image && victim->process.is_running && ms < 5000; ms++) {
-        if (is_remembered(simulation, victim)) break;
-        simulation_run(simulation, 1);
-    }
-    if (is_image && !is_alone && runs_alone(simulation, victim)) return;
-    computer_kill(victim, false);
-    computer_put_back(victim);
+    computer_move(victim);
     computer_start(victim);
 }
 
 static void move(struct simulation *simulation, struct computer *victim)
 {
-    if (!simulation->uses_names) return;
+    if (strstr(victim->address, ".example") == NULL) return;
     computer_kill(victim, true);
     simulation->network.moves[victim->place]++;
     computer_start(victim);
@@ -197,11 +145,8 @@ static void grow(struct simulation *simulation)
     if (simulation->count < simulation->founders + 2) operator_grow(simulation);
 }
 
-/* If the other one of the last two has just lost its data, nobody could be elected. */
 static void shrink(struct simulation *simulation)
 {
-    for (unsigned i = 0; i < simulation->count; i++)
-        if (simulation->computers[i].is_odd) return;
     if (operator_count(simulation) > 2) operator_shrink(simulation, any_member(simulation));
 }
 
@@ -222,7 +167,7 @@ static void break_disk(struct simulation *simulation, struct raft_disk *disk)
 static void break_files(struct simulation *simulation, struct computer *victim)
 {
     struct schedule *schedule = &simulation->schedule;
-    if (!may_be_odd(simulation)) return;
+    simulation->losses++;
     victim->is_odd = true;
     enum faulty_kind kind = draw_chance(schedule, 70) ? FAULTY_ERROR : FAULTY_FULL;
     faulty_arm(kind, 1 + (unsigned)draw(schedule, 80));
@@ -249,10 +194,7 @@ void fault_begin(struct simulation *simulation, enum fault_kind kind)
     case FAULT_KILL_ONE: computer_kill(victim, false); break;
     case FAULT_KILL_MAJORITY: kill_some(simulation, count / 2 + 1, false); break;
     case FAULT_KILL_ALL: kill_some(simulation, count, false); break;
-    case FAULT_KILL_AND_BACK:
-        computer_kill(victim, false);
-        computer_start(victim);
-        break;
+    case FAULT_KILL_AND_BACK: restart(victim, false); break;
     case FAULT_STOP: computer_stop(victim); break;
     case FAULT_PAUSE: process_pause(&victim->process); break;
     case FAULT_ISOLATE: cut(simulation, place, true, true); break;
@@ -280,8 +222,16 @@ void fault_begin(struct simulation *simulation, enum fault_kind kind)
     case FAULT_POWER_LOSS: lose_power(simulation); break;
     case FAULT_AWAY: go_away(simulation, victim); break;
     case FAULT_MOVES: move(simulation, victim); break;
-    case FAULT_EMPTIED: lose_directory(simulation, victim); break;
-    case FAULT_PUT_BACK: put_back(simulation, victim); break;
+    case FAULT_EMPTIED: data_faults_empty(victim); break;
+    case FAULT_PUT_BACK: data_faults_put_back(victim); break;
+    case FAULT_ALL_PUT_BACK: data_faults_put_all_back(simulation); break;
+    case FAULT_WITNESSES_HIDDEN: data_faults_hide_witnesses(victim); break;
+    case FAULT_CLONE: data_faults_clone(victim); break;
+    case FAULT_BOOT: restart(victim, true); break;
+    case FAULT_ADVERTISES: advertise_another(victim); break;
+    case FAULT_BAD_VERSION: data_faults_damage_version(victim); break;
+    case FAULT_BAD_LOG: data_faults_damage_log(victim); break;
+    case FAULT_BAD_NOTE: data_faults_damage_note(victim); break;
     case FAULT_FLICKER: flicker(simulation); break;
     case FAULTS: break;
     }
@@ -318,6 +268,7 @@ void faults_try_outlook(struct simulation *simulation)
 {
     size_t may_fail;
     if (simulation->is_rough || simulation->complaint[0] != '\0') return;
+    simulation->interruptions_left = 0;
     simulation_run(simulation, NOTICED_MS);
     const struct computer *progress = find_optimist(simulation, &may_fail);
     if (progress == NULL) return;

@@ -31,6 +31,14 @@
     X(MOVES, "another address")                                                         \
     X(EMPTIED, "directory emptied")                                                     \
     X(PUT_BACK, "older copy put back")                                                  \
+    X(ALL_PUT_BACK, "images of all put back")                                           \
+    X(WITNESSES_HIDDEN, "data lost while witnesses are away")                           \
+    X(CLONE, "clone")                                                                   \
+    X(BOOT, "boot")                                                                     \
+    X(ADVERTISES, "another cluster.advertise")                                          \
+    X(BAD_VERSION, "bad VERSION")                                                       \
+    X(BAD_LOG, "bad raft log")                                                          \
+    X(BAD_NOTE, "bad MEMBERS or the like")                                              \
     X(FLICKER, "flicker") /* one after another is cut off for as long as elections take */
 
 #define FAULT_ENUM(name, words) FAULT_##name,

@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "computer.h"
 #include "faulty_io.h"
+#include "healings.h"
 
 enum { BLOCK = 4096, DESCRIPTORS_MAX = 128 };
 
@@ -332,6 +333,7 @@ int __wrap_fsync(int fd)
 {
     char path[FILE_PATH_SIZE];
     struct file_disk *disk = disk_now();
+    healings_sync(fd);
     if (disk == NULL) return __real_fsync(fd);
     path_of(path, fd);
     bool is_ours = count_call(path) != NULL || is_child(disk->dir, path);

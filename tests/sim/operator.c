@@ -43,9 +43,10 @@ static struct computer *choose(struct simulation *simulation)
 
 bool operator_ask(struct simulation *simulation, enum change_kind kind, unsigned place)
 {
-    const struct computer *computer = &simulation->computers[place];
+    struct computer *computer = &simulation->computers[place];
     struct computer *at = choose(simulation);
     if (at == NULL) return false;
+    if (kind == CHANGE_REMOVE) computer->is_dismissed = true;
     struct operator_request *asked = outside_new(sizeof *asked);
     *asked = (struct operator_request){.request = {.kind = kind, .on_changed = on_changed},
                                        .simulation = simulation,
@@ -69,9 +70,10 @@ void operator_look(struct simulation *simulation)
         struct computer *computer = &simulation->computers[i];
         computer->is_member = computer->is_listed = false;
         for (size_t k = 0; k < status.members_count; k++) {
-            if (strcmp(status.members[k].name, computer->name) != 0) continue;
+            if (computer->is_clone || strcmp(status.members[k].name, computer->name) != 0) continue;
             computer->is_listed = true;
             computer->is_member = status.members[k].is_voter;
+            computer->has_voted = computer->has_voted || computer->is_member;
         }
     }
 }
@@ -191,6 +193,16 @@ static bool is_doubled(struct computer *computer)
            strstr(status.joining_note, "There already is a member") != NULL;
 }
 
+/* In a random run with cluster.heal, the operator only finishes changes that they have begun. */
+static bool may_help(struct simulation *simulation, const struct computer *computer)
+{
+    if (simulation->ledger == NULL || !simulation->may_heal) return true;
+    if (!computer->has_voted || computer->is_dismissed) return true;
+    if (!computer->has_moved || !computer->is_odd) return false;
+    simulation->exceptions[NEW_ADDRESS] = true;
+    return true;
+}
+
 /* An earlier request may have failed, or a removal may have been done although nobody heard. */
 static void ask_again(struct simulation *simulation, struct computer *computer)
 {
@@ -198,6 +210,7 @@ static void ask_again(struct simulation *simulation, struct computer *computer)
     bool is_old = computer->is_listed && is_doubled(computer);
     bool is_settled = computer->is_member && !is_old;
     if (!computer->is_wanted || is_settled || now_ms < computer->ask_ms) return;
+    if (!may_help(simulation, computer)) return;
     computer->ask_ms = now_ms + JOIN_MS;
     enum change_kind kind = computer->is_listed ? CHANGE_PROMOTE : CHANGE_ADD;
     operator_ask(simulation, is_old ? CHANGE_REMOVE : kind, computer->place);
@@ -206,10 +219,27 @@ static void ask_again(struct simulation *simulation, struct computer *computer)
 /* It has the cluster's data again. */
 static void forget_oddness(struct computer *computer)
 {
+    const struct ledger *ledger = computer->simulation->ledger;
     struct cluster_status status;
+    if (ledger != NULL && ledger->lapses[computer->place].is_open) return;
     if (computer_status(computer, &status) && status.is_ready && computer->is_member &&
         computer_has_all_files(computer))
         computer->is_odd = false;
+}
+
+static bool is_known_to_all(const struct computer *moved)
+{
+    struct cluster_status status;
+    for (unsigned i = 0; i < moved->simulation->count; i++) {
+        struct computer *other = &moved->simulation->computers[i];
+        bool knows = false;
+        if (!other->is_member) continue;
+        if (!computer_status(other, &status)) return false;
+        for (size_t k = 0; k < status.members_count; k++)
+            knows = knows || strcmp(status.members[k].address, moved->address) == 0;
+        if (!knows) return false;
+    }
+    return true;
 }
 
 /* Runs finish-upgrade at some time, and again until the leader uses the newest data format. */
@@ -235,12 +265,13 @@ void operator_tend(struct simulation *simulation)
         if (!computer->is_wanted && !computer->is_listed) continue;
         if (!computer->process.is_running && simulation->schedule.now_ms < computer->away_ms)
             continue;
+        if (computer->has_moved && is_known_to_all(computer)) computer->has_moved = false;
         if (computer->is_odd) forget_oddness(computer);
         if (computer->process.is_running)
             ask_again(simulation, computer);
-        else if (computer->exit_code == 3)
-            operator_rejoin(simulation, i);
-        else
+        else if (computer->exit_code != 3)
             computer_start(computer);
+        else if (may_help(simulation, computer))
+            operator_rejoin(simulation, i);
     }
 }

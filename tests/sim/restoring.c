@@ -61,6 +61,7 @@ void restore_backup(struct simulation *simulation)
     char path[128], files[140];
     struct restoring restoring = {.rv = 0};
     struct computer *first = &simulation->computers[draw(&simulation->schedule, simulation->count)];
+    if (first->is_clone) first = &simulation->computers[0];
     const struct computer *last = &simulation->computers[simulation_leader(simulation)];
     trace(&simulation->schedule, "---- all is lost, and %s gets a backup", first->name);
     for (unsigned i = 0; i < simulation->count; i++)
@@ -79,11 +80,12 @@ void restore_backup(struct simulation *simulation)
         directory_copy_free(&computer->copy); /* of the old cluster */
         computer->is_member = computer->is_listed = computer == first;
         computer->is_wanted = computer->is_wanted || computer == first;
-        computer->is_odd = false;
+        computer->is_odd = computer->has_voted = false;
         computer->joins = true;
     }
     if (rename(path, first->path) != 0) abort();
     file_disk_accept(&first->file_disk, &first->process);
+    ledger_new_cluster(simulation);
     simulation->restored++;
     computer_start(first);
 }

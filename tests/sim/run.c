@@ -7,7 +7,9 @@
 #include "checker_states.h"
 #include "cluster/files/files_state.h"
 #include "cluster/gossip/node_clocks.h"
+#include "cluster/node_state.h"
 #include "computer_counts.h"
+#include "data_faults.h"
 #include "file_faults.h"
 #include "forming.h"
 #include "operator.h"
@@ -21,6 +23,7 @@ enum {
     LASTS_MS = 4500,
     LASTS_LONG_MS = 12 * 1000,
     LEVEL_MS = 30 * 1000, /* until nodes are up to date after the last fault */
+    DELAY_MS = 30 * 1000, /* more, if a node may have to heal again */
     PROOF_MS = 30 * 1000,
     FINISH_MS = 120 * 1000,
     TOUR_MS = 60 * 1000, /* for the rest of the tour; the slowest clusters need more */
@@ -29,6 +32,9 @@ enum {
     LOST_PERCENT = 12,
     ACCOUNTS_PERCENT = 35,
     FILES_PERCENT = 25,
+    HEAL_PERCENT = 88,
+    IMAGE_PERCENT = 30,
+    INTERRUPT_PERCENT = 40,
     COLLECT_MS = 1000,
     UPLOAD_STAYS_MS = 3600 * 1000 /* at most, after its last piece */
 };
@@ -45,8 +51,10 @@ static void run_and_start(struct simulation *simulation, uint64_t for_ms)
 static bool settle(struct simulation *simulation, struct run_result *result)
 {
     uint64_t repaired_ms = simulation->schedule.now_ms;
+    uint64_t most_ms = LEVEL_MS + (simulation->losses > 1 ? DELAY_MS : 0);
     while (!simulation_is_level(simulation)) {
-        if (simulation->schedule.now_ms - repaired_ms > LEVEL_MS) return false;
+        if (simulation->schedule.is_halted || simulation->schedule.now_ms - repaired_ms > most_ms)
+            return false;
         run_and_start(simulation, STEP_MS);
     }
     result->level_ms = simulation->schedule.now_ms - repaired_ms;
@@ -62,14 +70,14 @@ static void prove(struct simulation *simulation, struct run_result *result)
            simulation->schedule.now_ms - begun_ms < PROOF_MS)
         run_and_start(simulation, STEP_MS);
     result->proof_ms = simulation->schedule.now_ms - begun_ms;
-    users_end_proof(simulation->users, result->proof_ms);
+    if (!simulation->schedule.is_halted) users_end_proof(simulation->users, result->proof_ms);
 }
 
 /* Nobody waits for an answer any more, and all nodes are up to date. */
 static bool come_to_rest(struct simulation *simulation)
 {
     uint64_t until_ms = simulation->schedule.now_ms + FINISH_MS;
-    while (simulation->schedule.now_ms < until_ms) {
+    while (simulation->schedule.now_ms < until_ms && !simulation->schedule.is_halted) {
         run_and_start(simulation, 5 * STEP_MS);
         if (!users_are_done(simulation->users) || !simulation_is_level(simulation)) continue;
         run_and_start(simulation, STEP_MS);
@@ -148,6 +156,62 @@ static bool check_states(struct simulation *simulation, struct errmsg *errmsg)
     return states_check(nodes, count, 0, errmsg);
 }
 
+static void describe_nodes(struct simulation *simulation, char *out, size_t size)
+{
+    size_t len = 0;
+    for (unsigned i = 0; i < simulation->count && len < size; i++) {
+        struct computer *computer = &simulation->computers[i];
+        struct cluster_status status;
+        const char *words = computer->last_words;
+        if (!computer->is_wanted) continue;
+        if (computer_status(computer, &status)) {
+            words = status.is_ready     ? "ready"
+                    : status.is_joining ? status.joining_note
+                                        : "not ready";
+            for (int cause = 0; cause < HEALING_CAUSES && !status.is_joining; cause++) {
+                const struct healing *healing = &computer->node->healings.of[cause];
+                if (healing->step != HEALING_NONE && healing->step != HEALING_DONE)
+                    words = healing->detail;
+            }
+        }
+        len += (size_t)snprintf(out + len, size - len, "\n  %s%s at %u: %.170s", computer->name,
+                                computer->process.is_running ? "" : " is off",
+                                (unsigned)computer->applied, words);
+    }
+}
+
+/* Only a run that has failed can have one. */
+static enum exception find_exception(struct simulation *simulation, bool is_finished)
+{
+    if (simulation->complaint[0] != '\0') return simulation->ledger->excuse;
+    return is_finished ? NO_EXCEPTION : ledger_why_stuck(simulation);
+}
+
+/* All that clients and pages saw before the exception must fit the ledger's history. Only the
+ * checks that need a node's final state are left out. */
+static void judge_until(struct simulation *simulation, enum exception exception,
+                        struct run_result *result)
+{
+    static const struct checker_line none;
+    const struct ledger *ledger = simulation->ledger;
+    trace(&simulation->schedule, "---- an exception, %s", exception_words(exception));
+    simulation->exceptions[exception] = true;
+    checker_final(simulation->checker, 0, ledger->events == 0 ? &none : ledger->lines,
+                  ledger->events);
+    checker_run(simulation->checker, &result->report);
+    result->is_good = true;
+    for (int i = 0; i < CHECKER_ERRORS; i++) {
+        bool needs_node = i == CHECKER_WRONG_STATE || i == CHECKER_WRONG_THREAD ||
+                          i == CHECKER_WRONG_PIN || i == CHECKER_WRONG_ACCOUNT ||
+                          i == CHECKER_VIEW_STALLED;
+        if (needs_node || result->report.counts[i] == 0) continue;
+        result->is_good = false;
+        snprintf(result->error, sizeof result->error, "%s", checker_name((enum checker_error)i));
+        snprintf(result->words, sizeof result->words, "before an exception, %s",
+                 exception_words(exception));
+    }
+}
+
 static void judge(struct simulation *simulation, bool is_finished, struct run_result *result)
 {
     struct errmsg errmsg;
@@ -159,13 +223,12 @@ static void judge(struct simulation *simulation, bool is_finished, struct run_re
     if (has_complaint) {
         snprintf(result->error, sizeof result->error, "COMPLAINT");
         snprintf(result->words, sizeof result->words, "%s", simulation->complaint);
+    } else if (!is_finished) {
+        snprintf(result->error, sizeof result->error, "STUCK");
+        describe_nodes(simulation, result->words, sizeof result->words);
     } else if (!is_good) {
         name_errors(&result->report, result->error, sizeof result->error);
         snprintf(result->words, sizeof result->words, "%s", result->report.words);
-    } else if (!is_finished) {
-        snprintf(result->error, sizeof result->error, "STUCK");
-        snprintf(result->words, sizeof result->words,
-                 "not every command is answered and every node up to date in time");
     } else if (!check_states(simulation, &errmsg)) {
         result->is_good = false;
         snprintf(result->error, sizeof result->error, "WRONG_STATE");
@@ -183,8 +246,9 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
 {
     struct schedule *schedule = &simulation->schedule;
     unsigned count = (unsigned)draw_between(schedule, FAULTS_MIN, FAULTS_MAX);
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; i < count && !schedule->is_halted; i++) {
         bool is_double = draw_chance(schedule, 30);
+        simulation->interruptions_left = draw_chance(schedule, INTERRUPT_PERCENT) ? 3 : 0;
         for (unsigned k = 0; k <= (unsigned)is_double; k++) {
             enum fault_kind kind = (enum fault_kind)draw(schedule, FAULTS);
             if (k > 0) simulation_run(simulation, draw_between(schedule, 50, 1500));
@@ -192,6 +256,8 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
             result->faults++;
             file_faults_begin(simulation);
             fault_begin(simulation, kind);
+            if (draw_chance(schedule, IMAGE_PERCENT))
+                data_faults_save(&simulation->computers[draw(schedule, simulation->count)], true);
             if (draw_chance(schedule, 50)) operator_backup(simulation);
         }
         uint64_t most_ms = draw_chance(schedule, 15) ? LASTS_LONG_MS : LASTS_MS;
@@ -199,6 +265,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         if (draw_chance(schedule, OUTLOOK_PERCENT)) faults_try_outlook(simulation);
         faults_repair(simulation);
         if (i + 1 < count) simulation_run(simulation, draw_between(schedule, 100, 2500));
+        if (i + 1 == count || draw_chance(schedule, 70)) data_faults_end_clone(simulation);
     }
 }
 
@@ -219,6 +286,8 @@ static void begin(struct simulation *simulation, const struct run_options *optio
 {
     static const unsigned windows[] = {8, 16, 64, 1 << 17}, keeps[] = {4, 8, 16, 64};
     static const unsigned disks[] = {1, 1, 4, 4, 25, 25, 300, 700};
+    static const uint32_t waits_ms[] = {0,     4000,       8000,       60000,
+                                        60000, UINT32_MAX, UINT32_MAX, UINT32_MAX};
     struct schedule chance;
     schedule_init(&chance, ~options->seed);
     unsigned dice = (unsigned)draw(&chance, 100);
@@ -238,6 +307,12 @@ static void begin(struct simulation *simulation, const struct run_options *optio
                                !simulation->keeps_format_1;
     simulation->has_files = options->files == FILES_BY_SEED ? draw_chance(&chance, FILES_PERCENT)
                                                             : options->files == FILES_ALWAYS;
+    simulation->may_heal = draw_chance(&chance, HEAL_PERCENT);
+    simulation->boot_wait_ms = waits_ms[draw(&chance, 8)];
+    trace(&simulation->schedule,
+          "---- %u founders, heal %d, boot_wait %u ms, disks %u ms, files %d", founders,
+          simulation->may_heal, (unsigned)simulation->boot_wait_ms, simulation->disk_ms,
+          simulation->has_files);
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].disk.latency_ms = simulation->disk_ms;
 }
@@ -247,7 +322,9 @@ void run_seed(const struct run_options *options, struct run_result *result)
     struct simulation *simulation = mem_new(sizeof *simulation);
     *result = (struct run_result){.is_good = false};
     struct oracle oracle = {.number = 0};
+    struct ledger ledger = {.committed = 0};
     begin(simulation, options);
+    simulation->ledger = &ledger;
     simulation->oracle = &oracle;
     struct users *users = users_new(
         simulation,
@@ -264,10 +341,15 @@ void run_seed(const struct run_options *options, struct run_result *result)
         run_faults(simulation, result);
         is_good = finish(simulation, result);
     }
-    judge(simulation, is_good, result);
+    enum exception exception = find_exception(simulation, is_good);
+    if (exception == NO_EXCEPTION)
+        judge(simulation, is_good, result);
+    else
+        judge_until(simulation, exception, result);
     result->counts = *simulation;
     simulation_close(simulation);
     users_free(users);
+    ledger_close(&ledger);
     oracle_close(&oracle);
     mem_free(simulation);
 }

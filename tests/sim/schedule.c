@@ -96,7 +96,7 @@ static struct event_due *take_first(struct schedule *schedule)
 
 void schedule_run(struct schedule *schedule, uint64_t until_ms)
 {
-    while (schedule->count > 0 && schedule->heap[0]->at_ms <= until_ms) {
+    while (!schedule->is_halted && schedule->count > 0 && schedule->heap[0]->at_ms <= until_ms) {
         struct event_due *event = take_first(schedule);
         assert(event->at_ms >= schedule->now_ms);
         schedule->now_ms = event->at_ms;

@@ -22,6 +22,7 @@ struct schedule {
     size_t count, size;
     uint64_t events; /* that were due so far */
     bool traces;     /* prints what happens */
+    bool is_halted;  /* time still passes, but no event is run any more */
 };
 
 void schedule_init(struct schedule *schedule, uint64_t seed);

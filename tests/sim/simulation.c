@@ -1,5 +1,6 @@
 #include "simulation.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +8,7 @@
 
 #include "base/mem.h"
 #include "checker_files.h"
+#include "cluster/node_state.h"
 
 static void add_computer(struct simulation *simulation)
 {
@@ -68,6 +70,16 @@ void simulation_run(struct simulation *simulation, uint64_t for_ms)
     schedule_run(&simulation->schedule, simulation->schedule.now_ms + for_ms);
 }
 
+void simulation_complain(struct simulation *simulation, const char *format, ...)
+{
+    va_list arguments;
+    if (simulation->complaint[0] != '\0') return;
+    va_start(arguments, format);
+    vsnprintf(simulation->complaint, sizeof simulation->complaint, format, arguments);
+    va_end(arguments);
+    trace(&simulation->schedule, "%s", simulation->complaint);
+}
+
 unsigned simulation_add(struct simulation *simulation)
 {
     unsigned place = simulation->count;
@@ -76,13 +88,30 @@ unsigned simulation_add(struct simulation *simulation)
     return place;
 }
 
+static struct computer *spare_computer(struct simulation *simulation)
+{
+    for (unsigned i = 0; i < simulation->count; i++) {
+        struct computer *computer = &simulation->computers[i];
+        if (!computer->is_clone || computer->process.is_running) continue;
+        computer_move(computer);
+        return computer;
+    }
+    struct computer *computer = &simulation->computers[simulation_add(simulation)];
+    computer->is_clone = true;
+    computer->process.name = "the clone";
+    return computer;
+}
+
 unsigned simulation_clone(struct simulation *simulation, unsigned original)
 {
     const struct computer *from = &simulation->computers[original];
-    struct computer *clone = &simulation->computers[simulation_add(simulation)];
+    struct computer *clone = spare_computer(simulation);
     memcpy(clone->name, from->name, sizeof clone->name);
     clone->joins = from->joins;
     directory_save(&clone->copy, from->path, &from->disk.log, true);
+    clone->copy.lost_id = from->lost_id;
+    if (simulation->has_files)
+        snprintf(clone->file_disk.dir, sizeof clone->file_disk.dir, "%s/files", clone->path);
     computer_put_back(clone);
     return clone->place;
 }
@@ -110,12 +139,23 @@ void simulation_isolate(struct simulation *simulation, unsigned place, bool is_c
     }
 }
 
+static bool is_healed(const struct computer *computer, const struct cluster_status *status)
+{
+    const struct member_status *self = cluster_self(status);
+    for (int cause = 0; cause < HEALING_CAUSES; cause++) {
+        enum healing_step step = computer->node->healings.of[cause].step;
+        if (step != HEALING_NONE && step != HEALING_DONE) return false;
+    }
+    return self != NULL && self->is_voter && !self->is_copy;
+}
+
 /* Does it know the same members as the leader, and has it stored everything? */
 static bool is_current(struct computer *computer, uint64_t number,
                        const struct cluster_status *leader)
 {
     struct cluster_status status;
     if (!computer_status(computer, &status) || status.has_gap || status.is_changing) return false;
+    if (computer->simulation->ledger != NULL && !is_healed(computer, &status)) return false;
     return status.members_count == leader->members_count && status.voters == leader->voters &&
            computer->applied == number && computer->durable == number &&
            computer_has_all_files(computer);

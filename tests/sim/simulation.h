@@ -4,6 +4,7 @@
 #include "checker_counts.h"
 #include "computer.h"
 #include "kind_counts.h"
+#include "ledger.h"
 #include "mutations.h"
 
 enum { HEARTBEAT_MS = 100, ELECTION_MS = 1000, ROOMS = 2, RATE_MS = 4000 };
@@ -63,6 +64,7 @@ struct simulation {
     struct checker *checker;
     struct users *users;   /* may be NULL */
     struct oracle *oracle; /* may be NULL */
+    struct ledger *ledger; /* may be NULL */
     struct operator_request *asked;
     struct known_file *files; /* checker_files.h */
     enum mistake mistake;
@@ -77,6 +79,7 @@ struct simulation {
     int64_t uploads_from_ms; /* no upload began before this wall time; 0: clients upload nothing */
     int64_t passed_ms;       /* all wall clocks have jumped by this much */
     uint64_t format_ms;      /* when the operator may ask again for the newest data format */
+    unsigned interruptions_left; /* kills and power losses in the middle of a healing */
     /* Settings, which may be changed before the first start */
     unsigned window;   /* ids that the chat remembers */
     unsigned keep_log; /* see struct node_options */
@@ -94,6 +97,9 @@ struct simulation {
     uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
     uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
     uint64_t room_facts[ROOM_FACTS], file_facts[FILE_FACTS];
+    uint64_t losses; /* faults that took data from a machine */
+    uint64_t healed[HEALING_CAUSES], interrupted;
+    bool exceptions[EXCEPTIONS];
     struct counted counted;
     struct kind_counts applied;
     uint64_t last_applied; /* the highest number that any node has applied */
@@ -106,10 +112,13 @@ void simulation_init(struct simulation *simulation, uint64_t seed, unsigned foun
                      bool uses_names);
 void simulation_close(struct simulation *simulation);
 void simulation_run(struct simulation *simulation, uint64_t for_ms);
+/* Fails the run. Only the first complaint is kept. */
+__attribute__((format(printf, 2, 3))) void simulation_complain(struct simulation *simulation,
+                                                               const char *format, ...);
 /* Adds an empty computer, which asks to join. Returns its place. */
 unsigned simulation_add(struct simulation *simulation);
 /* Adds a computer at a new address, with the name, the settings and a disk image of this one. It
- * is off. Returns its place. */
+ * is off, and takes the place of an earlier clone that is off. Returns its place. */
 unsigned simulation_clone(struct simulation *simulation, unsigned original);
 
 /* The place of the leader in the highest term, or `count`. */

@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "healings.h"
 #include "run.h"
 
 enum { LEVEL_LONG_MS = 20 * 1000, ALL_KINDS_SEEDS = 25, TELLING_SEEDS = 100 };
@@ -34,6 +35,7 @@ struct totals {
     uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
     uint64_t with_files, file_facts[FILE_FACTS];
     uint64_t unread_mentions, unread_replies;
+    uint64_t healed[HEALING_CAUSES], interrupted, exceptions[EXCEPTIONS];
     struct kind_counts applied;
 };
 
@@ -73,6 +75,15 @@ static void read_arguments(struct settings *settings, int argc, char **argv)
 static void raise_to(uint64_t *most, uint64_t value)
 {
     if (value > *most) *most = value;
+}
+
+static void add_healings(struct totals *totals, const struct simulation *counts)
+{
+    totals->interrupted += counts->interrupted;
+    for (int i = 0; i < HEALING_CAUSES; i++)
+        totals->healed[i] += counts->healed[i];
+    for (int i = 0; i < EXCEPTIONS; i++)
+        totals->exceptions[i] += counts->exceptions[i];
 }
 
 static void add(struct totals *totals, const struct run_result *result)
@@ -117,6 +128,7 @@ static void add(struct totals *totals, const struct run_result *result)
     totals->unread_mentions += counts->counted.mentions;
     totals->unread_replies += counts->counted.replies;
     kind_counts_add(&totals->applied, &counts->applied);
+    add_healings(totals, counts);
     totals->faults += result->faults;
     for (int i = 0; i < FAULTS; i++)
         totals->kinds[i] += result->kinds[i];
@@ -148,6 +160,17 @@ static void report_files(const struct totals *t)
         printf(" %s %" PRIu64 "%s", facts[i], t->file_facts[i], i + 1 < FILE_FACTS ? "," : "\n");
 }
 
+static void report_healings(const struct totals *t)
+{
+    printf("healings:");
+    for (int i = 0; i < HEALING_CAUSES; i++)
+        printf(" %s %" PRIu64 ",", healings_words((enum healing_cause)i), t->healed[i]);
+    printf(" interrupted %" PRIu64 "\n", t->interrupted);
+    printf("seeds with a promise that could not be kept:\n");
+    for (int i = NO_EXCEPTION + 1; i < EXCEPTIONS; i++)
+        printf("%8" PRIu64 "  %s\n", t->exceptions[i], exception_words((enum exception)i));
+}
+
 static void report(const struct totals *t, double seconds)
 {
     double seeds = (double)(t->seeds == 0 ? 1 : t->seeds);
@@ -177,6 +200,7 @@ static void report(const struct totals *t, double seconds)
     kind_counts_print(&t->applied);
     report_rooms(t);
     report_files(t);
+    report_healings(t);
     printf("after the last fault: nodes up to date after %.1f s on average, %.1f s at most; then "
            "every client accepted after %.1f and %.1f s. Longest wait for an answer: %.1f s\n",
            (double)t->level_ms / 1000 / seeds, (double)t->level_max_ms / 1000,

@@ -515,7 +515,8 @@ static void check_wait(struct users *users, struct attempt *attempt)
     uint64_t waited_ms = now_ms - attempt->asked_ms, slack_ms = SLACK_MS + simulation->lookup_ms;
     bool was_paused =
         computer->process.is_paused || computer->process.paused_ms >= attempt->asked_ms;
-    if (was_paused || attempt->is_late || attempt->is_securing) return;
+    if (was_paused || attempt->is_late || attempt->is_securing || simulation->schedule.is_halted)
+        return;
     if (waited_ms > simulation->wait_max_ms) simulation->wait_max_ms = waited_ms;
     bool is_leaderless = since_ms > 0 && now_ms - since_ms > slack_ms;
     uint64_t most_ms = is_leaderless ? NO_LEADER_WAIT_MAX_MS : FORWARD_DEADLINE_MS;

@@ -1,0 +1,287 @@
+#include "ledger.h"
+
+#include <inttypes.h>
+
+#include "base/mem.h"
+#include "checker_files.h"
+#include "cluster/raft/guard_internal.h"
+#include "simulation.h"
+
+enum {
+    MEET_MS = 2500,      /* until two nodes that can reach each other have heard each other */
+    ONLY_VOTER_MS = 2000 /* an only voter waits this long to be asked */
+};
+
+const char *exception_words(enum exception exception)
+{
+#define EXCEPTION_WORDS(name, words) [name] = words,
+    static const char *const names[] = {EXCEPTION_TABLE(EXCEPTION_WORDS)};
+#undef EXCEPTION_WORDS
+    return names[exception];
+}
+
+void ledger_close(struct ledger *ledger)
+{
+    mem_free(ledger->terms);
+    mem_free(ledger->lines);
+    mem_free(ledger->indexes);
+}
+
+void ledger_new_cluster(struct simulation *simulation)
+{
+    struct ledger *ledger = simulation->ledger;
+    if (ledger == NULL) return;
+    mem_free(ledger->terms);
+    *ledger = (struct ledger){
+        .lines = ledger->lines, .indexes = ledger->indexes, .events = ledger->events};
+    for (uint64_t i = 0; i < ledger->events; i++)
+        ledger->indexes[i] = 1;
+}
+
+/* ---- what the disks have ---- */
+
+static const struct raft *raft_of(const struct computer *computer)
+{
+    if (!computer->process.is_running || computer->disk.io == NULL) return NULL;
+    const struct raft *raft = computer->disk.io->data;
+    return raft == NULL || raft->state == RAFT_UNAVAILABLE ? NULL : raft;
+}
+
+static bool is_usable(const struct computer *computer)
+{
+    const struct disk_log *log = &computer->disk.log;
+    return log->id != 0 && log->id != computer->lost_id && !log->is_damaged;
+}
+
+uint64_t ledger_held(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    const struct disk_log *log = &computer->disk.log;
+    if (!is_usable(computer)) return 0;
+    for (size_t i = log->count; i > 0; i--) {
+        uint64_t index = log->first + i - 1;
+        if (index <= log->snapshot.index) break;
+        if (index <= ledger->committed && ledger->terms[index] == log->entries[i - 1].term)
+            return index;
+    }
+    return log->snapshot.index;
+}
+
+static bool is_voter(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    for (size_t i = 0; i < ledger->voters_count; i++)
+        if (ledger->voters[i] == computer->disk.log.id) return !computer->is_clone;
+    return false;
+}
+
+static size_t list_voters(const struct raft *raft, raft_id voters[MEMBERS_MAX])
+{
+    size_t count = 0;
+    for (unsigned i = 0; i < raft->configuration.n; i++)
+        if (raft->configuration.servers[i].role == RAFT_VOTER)
+            voters[count++] = raft->configuration.servers[i].id;
+    return count;
+}
+
+void ledger_lost(struct computer *computer)
+{
+    struct simulation *simulation = computer->simulation;
+    struct ledger *ledger = simulation->ledger;
+    uint64_t kept = 0;
+    if (ledger == NULL) return;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (is_voter(other) && ledger_held(other) > kept) kept = ledger_held(other);
+    }
+    ledger->lost_from = kept < ledger->committed ? kept + 1 : 0;
+    trace(&simulation->schedule,
+          "ledger: %s has entry %" PRIu64 ", the best voter %" PRIu64 ", of %" PRIu64,
+          computer->name, ledger_held(computer), kept, ledger->committed);
+}
+
+/* ---- older disks ---- */
+
+void ledger_put_back(struct computer *computer)
+{
+    struct ledger *ledger = computer->simulation->ledger;
+    if (ledger == NULL) return;
+    ledger->lapses[computer->place] = (struct lapse){
+        .is_open = true, .is_image = computer->copy.is_image, .committed = ledger->committed};
+    ledger_lost(computer);
+}
+
+static bool is_good(const struct line *line)
+{
+    return !line->is_cut && line->loss_percent == 0 && line->jitter_ms < HEARTBEAT_MS;
+}
+
+static bool can_meet(const struct computer *one, const struct computer *other)
+{
+    const struct network *network = &one->simulation->network;
+    return one != other && raft_of(other) != NULL && !other->process.is_paused && is_voter(other) &&
+           is_good(&network->lines[one->place][other->place]) &&
+           is_good(&network->lines[other->place][one->place]);
+}
+
+static bool has_waited(const struct simulation *simulation, const struct lapse *lapse)
+{
+    uint64_t wait_ms = lapse->is_only_voter ? ONLY_VOTER_MS : simulation->boot_wait_ms;
+    return lapse->began_ms != 0 && simulation->schedule.now_ms - lapse->began_ms >= wait_ms;
+}
+
+static void follow_lapse(const struct computer *computer, const struct raft *raft)
+{
+    struct simulation *simulation = computer->simulation;
+    struct lapse *lapse = &simulation->ledger->lapses[computer->place];
+    uint64_t now_ms = simulation->schedule.now_ms;
+    raft_id voters[MEMBERS_MAX];
+    if (raft->commit_index > lapse->committed && !computer->is_clone) lapse->is_open = false;
+    if (!lapse->is_open || has_waited(simulation, lapse)) return;
+    if (lapse->began_ms == 0) lapse->began_ms = now_ms;
+    lapse->is_only_voter = list_voters(raft, voters) == 1 && voters[0] == raft->id;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (!can_meet(computer, other))
+            lapse->reached_ms[i] = 0;
+        else if (lapse->reached_ms[i] == 0)
+            lapse->reached_ms[i] = now_ms;
+        else if (now_ms - lapse->reached_ms[i] >= MEET_MS && ledger_held(other) > lapse->witnessed)
+            lapse->witnessed = ledger_held(other);
+    }
+}
+
+static enum exception why_lost(const struct simulation *simulation, uint64_t index)
+{
+    const struct ledger *ledger = simulation->ledger;
+    if (ledger->lost_from != 0 && index >= ledger->lost_from) return EVERY_COPY_LOST;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct lapse *lapse = &ledger->lapses[i];
+        if (!lapse->is_open || lapse->began_ms == 0 || lapse->witnessed >= index) continue;
+        if (lapse->is_only_voter) return ONLY_VOTER;
+        if (!lapse->is_image) continue;
+        if (simulation->boot_wait_ms == 0) return NO_WAIT;
+        if (has_waited(simulation, lapse) && !simulation->computers[i].is_clone)
+            return WITNESS_AWAY;
+    }
+    return NO_EXCEPTION;
+}
+
+/* ---- what is committed ---- */
+
+static void end_in_loss(const struct computer *computer, uint64_t index)
+{
+    struct simulation *simulation = computer->simulation;
+    simulation->schedule.is_halted = true;
+    trace(&simulation->schedule, "ledger: %s replaces entry %" PRIu64, computer->name, index);
+    if (simulation->complaint[0] != '\0') return;
+    simulation->ledger->excuse = why_lost(simulation, index);
+    simulation_complain(simulation, "FORK: %s has replaced the committed entry %" PRIu64,
+                        computer->name, index);
+}
+
+/* Returns the first committed entry up to `last` that this log lacks, or 0. */
+static uint64_t first_lacking(const struct ledger *ledger, const struct raft *raft, uint64_t last)
+{
+    uint64_t lacking = 0;
+    for (uint64_t i = last; i > 0 && i >= raft->trail.snapshot.index; i--) {
+        if (ledger->terms[i] == 0 || ledger->terms[i] == guard_term_at(raft, i)) break;
+        lacking = i;
+    }
+    return lacking;
+}
+
+/* No disk has these entries, and they changed neither the chat nor the members. */
+static bool is_harmless(const struct ledger *ledger, uint64_t from)
+{
+    return ledger->lost_from != 0 && from >= ledger->lost_from && from > ledger->voters_index &&
+           (ledger->events == 0 || from > ledger->indexes[ledger->events - 1]);
+}
+
+static void take_entries(struct simulation *simulation, const struct raft *raft)
+{
+    struct ledger *ledger = simulation->ledger;
+    ledger->terms = outside_grow(ledger->terms, (raft->commit_index + 1) * sizeof *ledger->terms);
+    for (uint64_t i = ledger->committed + 1; i <= raft->commit_index; i++)
+        ledger->terms[i] = guard_term_at(raft, i);
+    ledger->committed = raft->commit_index;
+    ledger->lost_from = 0;
+    if (simulation->complaint[0] == '\0') ledger->excuse = NO_EXCEPTION;
+}
+
+void ledger_turn(struct computer *computer)
+{
+    struct simulation *simulation = computer->simulation;
+    struct ledger *ledger = simulation->ledger;
+    const struct raft *raft = raft_of(computer);
+    if (ledger == NULL || raft == NULL || simulation->schedule.is_halted) return;
+    uint64_t last = raft->commit_index < ledger->committed ? raft->commit_index : ledger->committed;
+    uint64_t lacking =
+        first_lacking(ledger, raft, raft->state == RAFT_LEADER ? ledger->committed : last);
+    if (lacking != 0 && lacking <= last) {
+        if (!is_harmless(ledger, lacking)) {
+            end_in_loss(computer, lacking);
+            return;
+        }
+        ledger->committed = lacking - 1;
+    } else if (lacking != 0 && raft->current_term >= ledger->terms[lacking] &&
+               simulation->complaint[0] == '\0') {
+        ledger->excuse = why_lost(simulation, lacking);
+    }
+    if (raft->commit_index > ledger->committed) take_entries(simulation, raft);
+    if (raft->configuration_uncommitted_index == 0 &&
+        raft->configuration_committed_index > ledger->voters_index) {
+        ledger->voters_index = raft->configuration_committed_index;
+        ledger->voters_count = list_voters(raft, ledger->voters);
+    }
+    follow_lapse(computer, raft);
+}
+
+void ledger_event(struct computer *computer, const struct event *event)
+{
+    struct ledger *ledger = computer->simulation->ledger;
+    const struct checker_line *line = &computer->lines[event->number - 1];
+    if (ledger == NULL || computer->simulation->schedule.is_halted) return;
+    if (event->number <= ledger->events) {
+        if (line->digest != ledger->lines[event->number - 1].digest)
+            end_in_loss(computer, ledger->indexes[event->number - 1]);
+        return;
+    }
+    ledger->events++;
+    ledger->lines = outside_grow(ledger->lines, ledger->events * sizeof *ledger->lines);
+    ledger->indexes = outside_grow(ledger->indexes, ledger->events * sizeof *ledger->indexes);
+    ledger->lines[ledger->events - 1] = *line;
+    ledger->indexes[ledger->events - 1] = event->index;
+}
+
+/* ---- a cluster that has stopped ---- */
+
+static bool has_majority(const struct simulation *simulation, const raft_id *voters, size_t count)
+{
+    size_t usable = 0;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *computer = &simulation->computers[i];
+        /* Without cluster.heal, a node does not use an older disk. */
+        bool is_refused = !simulation->may_heal && simulation->ledger->lapses[i].is_open &&
+                          !computer->process.is_running;
+        if (computer->is_clone || is_refused || !is_usable(computer)) continue;
+        for (size_t k = 0; k < count; k++)
+            usable += voters[k] == computer->disk.log.id;
+    }
+    return 2 * usable > count;
+}
+
+enum exception ledger_why_stuck(struct simulation *simulation)
+{
+    const struct ledger *ledger = simulation->ledger;
+    if (simulation->losses == 0) return NO_EXCEPTION;
+    if (!has_majority(simulation, ledger->voters, ledger->voters_count)) return MAJORITY_LOST;
+    /* A list counts in elections before it is committed. */
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct raft *raft = raft_of(&simulation->computers[i]);
+        raft_id voters[MEMBERS_MAX];
+        if (raft == NULL || raft->configuration_uncommitted_index <= ledger->voters_index) continue;
+        if (!has_majority(simulation, voters, list_voters(raft, voters))) return MAJORITY_LOST;
+    }
+    return known_file_is_destroyed(simulation) ? FILE_DESTROYED : NO_EXCEPTION;
+}

@@ -1,0 +1,67 @@
+/* The ground truth of a random run: what was committed, and which disks have forgotten it.
+ *
+ * A node that commits another entry or applies another event in the same place has broken a
+ * promise, and the run ends there. It fails, unless the ledger shows one of the exceptions below,
+ * in which no design can keep that promise. The ledger decides that from the disks, the lines and
+ * the settings, never from what a node says about itself.
+ *
+ * In a simulation without a ledger, these functions do nothing.
+ */
+#pragma once
+#include "computer.h"
+
+#define EXCEPTION_TABLE(X)                                                  \
+    X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")      \
+    X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")       \
+    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")          \
+    X(ONLY_VOTER, "loss: a copy of an only voter met no witness")           \
+    X(FILE_DESTROYED, "loss: no voter's disk had a file any more")          \
+    X(MAJORITY_LOST, "stop: half of the voters or more had no usable data") \
+    X(NEW_ADDRESS, "commands: a node lost data and changed its address at once")
+
+#define EXCEPTION_ENUM(name, words) name,
+enum exception { NO_EXCEPTION, EXCEPTION_TABLE(EXCEPTION_ENUM) EXCEPTIONS };
+#undef EXCEPTION_ENUM
+
+struct lapse { /* a computer runs on an older disk, and has not caught up since */
+    bool is_open;
+    bool is_image;
+    bool is_only_voter;                 /* according to that disk */
+    uint64_t began_ms;                  /* when its node first ran on that disk; 0: not yet */
+    uint64_t committed;                 /* the ledger's last index when the disk was replaced */
+    uint64_t witnessed;                 /* the newest index that a node within its reach had */
+    uint64_t reached_ms[COMPUTERS_MAX]; /* since when it can reach each node; 0: it cannot */
+};
+
+struct ledger {
+    raft_term *terms; /* of the committed entries, by index; 0: unknown */
+    uint64_t committed;
+    struct checker_line *lines; /* the events */
+    uint64_t *indexes;          /* of their entries */
+    uint64_t events;
+    raft_id voters[MEMBERS_MAX]; /* of the newest committed list */
+    size_t voters_count;
+    uint64_t voters_index;
+    uint64_t lost_from; /* no voter has the entries from this index on; 0: none are lost */
+    struct lapse lapses[COMPUTERS_MAX];
+    enum exception excuse; /* why a leader lacks committed entries */
+};
+
+const char *exception_words(enum exception exception);
+void ledger_close(struct ledger *ledger);
+/* A restored backup has the events, but begins a new log. */
+void ledger_new_cluster(struct simulation *simulation);
+
+/* Call these in the computer's process: after each turn, and after each new line. */
+void ledger_turn(struct computer *computer);
+void ledger_event(struct computer *computer, const struct event *event);
+
+/* The computer's disk was emptied or damaged. */
+void ledger_lost(struct computer *computer);
+/* The computer has got its copy back. */
+void ledger_put_back(struct computer *computer);
+/* Returns the last committed entry that its disk has. */
+uint64_t ledger_held(const struct computer *computer);
+
+/* The cluster has not recovered. Returns why it could not, or NO_EXCEPTION. */
+enum exception ledger_why_stuck(struct simulation *simulation);
