@@ -286,7 +286,7 @@ static void on_response_joining(struct node *node, const char *where,
                    where, response->cluster_name, name);
         return;
     }
-    if (response->verdict == MEMBERSHIP_CONTRADICTS) {
+    if (response->verdict == MEMBERSHIP_CONTRADICTS && node_former_life(node) != NULL) {
         node_fatal(node, 3,
                    "the history in %s is not the cluster's, so this node keeps it and does not "
                    "heal. %s. To give it up, move the directory away",
@@ -498,8 +498,11 @@ static void fill_response(const struct node *node, struct membership_response *r
  * members, these ask it, and it can ask them. A node that has lost its data may know nobody. */
 static void ask_back(struct node *node, const struct membership_question *question)
 {
-    bool knows_nobody = node->options.may_heal && node->heartbeats.count == 0;
-    if ((node->phase == NODE_FORMING || knows_nobody) && question->joined > 0)
+    const struct former_life *former = node_former_life(node);
+    bool is_alone = node->options.may_heal && node->raft.configuration.n == 1;
+    bool is_ours =
+        former != NULL && memcmp(former->cluster, question->cluster, sizeof former->cluster) == 0;
+    if ((node->phase == NODE_FORMING || is_alone || is_ours) && question->joined > 0)
         ask_one(node->asking, self_address(question->self));
 }
 
@@ -577,11 +580,12 @@ const char *node_asker(const struct node *node, const char *name, uint64_t *id)
 
 uint64_t node_successor(const struct node *node, uint64_t *old)
 {
+    const struct raft_configuration *list = &node->raft.configuration;
     for (size_t i = 0; i < ASKERS_MAX; i++) {
         const struct asker *asker = &node->asking->askers[i];
         *old = asker->replacement.old;
-        if (!is_asking(asker) || node_has_member(node, asker->id)) continue;
-        if (node_has_member(node, *old) && *old == node_silent_member(node, asker->self))
+        if (!is_asking(asker) || node_server(list, asker->id) != NULL) continue;
+        if (node_server(list, *old) != NULL && *old == node_silent_member(node, asker->self))
             return asker->id;
     }
     return 0;

@@ -220,6 +220,16 @@ static void the_new_id_does_not_help_to_commit_its_own_admission(void **state)
     assert_votes(place);
 }
 
+static void booted_members_do_not_wait_for_a_former_id(void **state)
+{
+    begin(3);
+    cluster.boot_wait_ms = UINT32_MAX;
+    nodes_boot(0);
+    nodes_boot(1);
+    empty(2);
+    assert_votes(2);
+}
+
 /* ---- removed nodes ---- */
 
 static void a_node_that_is_emptied_after_its_removal_waits(void **state)
@@ -337,6 +347,7 @@ int main(int argc, char **argv)
         TEST(members_that_must_not_heal_advise_commands),
         TEST(healing_survives_a_power_loss_at_each_step),
         TEST(the_new_id_does_not_help_to_commit_its_own_admission),
+        TEST(booted_members_do_not_wait_for_a_former_id),
         TEST(a_node_that_is_emptied_after_its_removal_waits),
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
