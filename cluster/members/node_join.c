@@ -238,6 +238,17 @@ static void ask_unlinked(struct node *node, uint64_t now_ms)
     }
 }
 
+/* An emptied founder has its former id, so the members accept its links. */
+static void ask_formed(struct node *node, uint64_t now_ms)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (other->bootstrap_state == DATA_DIR_FORMED &&
+            is_due(&other->asked_ms, now_ms, ASK_EVERY_MS))
+            ask_one(node->asking, other->address);
+    }
+}
+
 /* The leader may know the new address of a member that this node does not hear. */
 static void ask_leader(struct node *node, uint64_t now_ms)
 {
@@ -642,6 +653,7 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     bool is_soon = now_ms - node->started_ms < FORMING_SOON_MS;
     uint64_t every_ms = is_soon ? FORMING_ASKS_MS : FORMING_RARELY_MS;
     if (node->phase == NODE_FORMING && since_ms >= every_ms) ask_unlinked(node, now_ms);
+    if (node->options.dir->state == DATA_DIR_EMPTY) ask_formed(node, now_ms);
     bool leads = node->phase == NODE_RUNNING && node_leads(node);
     if (leads && since_ms >= LEADER_ASKS_MS) ask_unlinked(node, now_ms);
     if (node->phase != NODE_RUNNING) return;

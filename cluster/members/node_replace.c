@@ -82,10 +82,8 @@ void node_replace_judge(struct node *node, struct replacement *replacement,
     response->verdict = MEMBERSHIP_HEALS;
     node_view(node, &view);
     if (!node_has_leader(node) || !change_has_majority(&view, &why)) {
-        change_say_no_leader(&why, &view);
-        SAY("%s", why.error_message);
-    } else if (old == 0) {
-        SAY("The members wait until this node's former id is silent");
+        SAY("The members need a healthy majority to admit this node. Bring the others back. If "
+            "their data is lost too, run livetea recover on a node that has its data");
     } else if (!is_ours) {
         SAY("The members compare this node's former history with theirs");
     } else if (is_too_soon(replacement, &question->former)) {
@@ -95,6 +93,7 @@ void node_replace_judge(struct node *node, struct replacement *replacement,
             replacement->count + 1);
     } else {
         replacement->old = old;
-        SAY("The members replace this node's former id. Their leader needs cluster.heal for that");
+        SAY("The members replace this node's former id once it is silent. Their leader needs "
+            "cluster.heal for that");
     }
 }

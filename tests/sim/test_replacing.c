@@ -101,6 +101,13 @@ static void an_emptied_leader_votes_again_under_a_new_id(void **state)
     assert_false(lists(place, old));
 }
 
+static void an_emptied_founder_heals_with_its_peers_line(void **state)
+{
+    begin(3);
+    nodes_boot_empty(2);
+    assert_votes(2);
+}
+
 static void a_stand_by_stays_one(void **state)
 {
     begin(3);
@@ -339,6 +346,7 @@ int main(int argc, char **argv)
 #define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
     const struct CMUnitTest tests[] = {
         TEST(an_emptied_leader_votes_again_under_a_new_id),
+        TEST(an_emptied_founder_heals_with_its_peers_line),
         TEST(a_stand_by_stays_one),
         TEST(two_of_five_heal),
         TEST(two_of_three_wait_for_a_person),
