@@ -1,12 +1,14 @@
 #include "cluster/raft/log_check.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/checksum.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -15,6 +17,8 @@
 enum {
     FORMAT = 1,
     METADATA = 32,
+    MARK_CRC_AT = 24,
+    MARK_BYTES = 28,
     PREAMBLE = 8, /* the two checksums */
     ENTRY_HEAD = 16,
     COMMAND = 1, /* an entry's type */
@@ -270,9 +274,31 @@ static int read_metadata(struct metadata *metadata, const char *dir, int which,
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
+static int read_mark(struct metadata *mark, const char *dir, struct errmsg *errmsg)
+{
+    char path[PATH_SIZE];
+    snprintf(path, sizeof path, "%s/vote-mark", dir);
+    LOCAL_BUF(bytes, SEGMENT_MAX);
+    int rv = read_file(path, &bytes, errmsg);
+    *mark = (struct metadata){.version = 0};
+    if (bytes.len >= MARK_BYTES &&
+        little_load(bytes.at + MARK_CRC_AT, 4) == crc32c(slice_make(bytes.at, MARK_CRC_AT)))
+        *mark = (struct metadata){little_load(bytes.at, 8), little_load(bytes.at + 8, 8),
+                                  little_load(bytes.at + 16, 8)};
+    return rv == ERR_NOT_FOUND ? 0 : rv;
+}
+
+/* Can raft have got from `mark` to `now`? Terms only rise, and a vote lasts for its term. */
+static bool follows(const struct metadata *now, const struct metadata *mark)
+{
+    bool is_same = now->term == mark->term && now->voted_for == mark->voted_for;
+    if (now->version <= mark->version) return now->version == mark->version && is_same;
+    return is_same || now->term > mark->term || (now->term == mark->term && mark->voted_for == 0);
+}
+
 static int scan_metadata(struct log_check_found *found, const char *dir, struct errmsg *errmsg)
 {
-    struct metadata files[2];
+    struct metadata files[2], mark;
     for (int i = 0; i < 2; i++) {
         int rv = read_metadata(&files[i], dir, i + 1, errmsg);
         if (rv != 0) return rv;
@@ -288,7 +314,41 @@ static int scan_metadata(struct log_check_found *found, const char *dir, struct 
     found->has_metadata = newer->version > 0;
     found->term = newer->term;
     found->voted_for = newer->voted_for;
-    return 0;
+    found->version = newer->version;
+    int rv = read_mark(&mark, dir, errmsg);
+    found->is_marked = mark.version == newer->version;
+    if (rv != 0 || follows(newer, &mark)) return rv;
+    return errmsg_fail(errmsg, ERR_DATA,
+                       "%s is damaged: the metadata files do not have what this node stored in "
+                       "term %" PRIu64 ", so votes are forgotten",
+                       dir, mark.term);
+}
+
+static bool sync_metadata(const char *dir, uint64_t version)
+{
+    char path[PATH_SIZE];
+    snprintf(path, sizeof path, "%s/metadata%d", dir, version % 2 == 1 ? 1 : 2);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    bool is_synced = fd >= 0 && fsync(fd) == 0 && file_sync_directory(dir, NULL) == 0;
+    if (fd >= 0) close(fd);
+    return is_synced;
+}
+
+void log_check_mark_vote(const char *raft_dir, bool is_synced)
+{
+    char path[PATH_SIZE], bytes[MARK_BYTES];
+    struct log_check_found found = {.version = 0};
+    if (scan_metadata(&found, raft_dir, NULL) != 0 || found.is_marked) return;
+    if (!is_synced && !sync_metadata(raft_dir, found.version)) return;
+    little_store(bytes, found.version, 8);
+    little_store(bytes + 8, found.term, 8);
+    little_store(bytes + 16, found.voted_for, 8);
+    little_store(bytes + MARK_CRC_AT, crc32c(slice_make(bytes, MARK_CRC_AT)), 4);
+    snprintf(path, sizeof path, "%s/vote-mark", raft_dir);
+    int fd = file_open_own(path, O_WRONLY | O_CREAT);
+    if (fd < 0) return;
+    (void)file_write(fd, slice_make(bytes, sizeof bytes));
+    close(fd);
 }
 
 /* ---- segments ---- */
@@ -561,7 +621,7 @@ int log_check_clear(const char *raft_dir, struct errmsg *errmsg)
 
 int log_check_forget_beginning(const char *raft_dir, struct errmsg *errmsg)
 {
-    static const char *const names[] = {"metadata1", "metadata2"};
+    static const char *const names[] = {"vote-mark", "metadata1", "metadata2"};
     struct listing listing = {.dir = raft_dir};
     int rv = list(&listing, errmsg);
     bool is_first = listing.count == 0 || (listing.count == 1 && !listing.segments[0].is_open &&

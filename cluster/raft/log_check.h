@@ -27,9 +27,10 @@
 /* The contents of a stopped node's raft directory. */
 struct log_check_found {
     bool has_metadata, has_snapshot;
-    uint64_t term, voted_for; /* of the newer metadata file */
-    uint64_t segments;        /* closed ones, and open ones with entries */
-    uint64_t first, last;     /* entries in these segments; none if first > last */
+    bool is_marked;                    /* vote-mark is up to date */
+    uint64_t version, term, voted_for; /* of the newer metadata file */
+    uint64_t segments;                 /* closed ones, and open ones with entries */
+    uint64_t first, last;              /* entries in these segments; none if first > last */
     uint64_t last_term;
     uint64_t snapshot_index, snapshot_term;
     struct manifest manifest; /* of the newest snapshot */
@@ -46,6 +47,9 @@ enum log_check_depth {
  *   metadata1, metadata2
  *     format u64 = 1 | version u64 | term u64 | voted for u64
  *     Odd versions are in the first file. The higher version counts. A short file is ignored.
+ *   vote-mark
+ *     version u64 | term u64 | voted for u64 | CRC-32C of these u32
+ *     Our copy of the newer metadata file, which has no checksum. It is ignored if it is damaged.
  *   FIRST-LAST
  *     a closed segment: only batches
  *   snapshot-TERM-INDEX-TIME.meta
@@ -56,6 +60,11 @@ enum log_check_depth {
  */
 int log_check_raft_dir(struct log_check_found *found, const char *raft_dir,
                        enum log_check_depth depth, struct errmsg *errmsg);
+
+/* Updates vote-mark, without syncing it. The mark may be behind the metadata, as after a failed
+ * write, a power loss or a run of release 0.4.0. It must never be ahead: so unless `is_synced`, the
+ * metadata is synced first. */
+void log_check_mark_vote(const char *raft_dir, bool is_synced);
 
 /* Call it before raft starts. If an earlier process died while it changed the log, it may have
  * left closed segments that raft cannot handle. This removes them:

@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "cluster/node_state.h"
+#include "cluster/raft/log_check.h"
 #include "cluster/raft/raft_codec.h"
 
 enum { HURRY_EVERY_MS = 2 };
@@ -73,11 +74,33 @@ static int send_message(struct raft_io *io, struct raft_io_send *request,
     return 0;
 }
 
+static void mark_vote(const struct node *node, bool is_synced)
+{
+    char path[512];
+    data_dir_path(node->options.dir, "raft", path, sizeof path);
+    log_check_mark_vote(path, is_synced);
+}
+
+static int set_term(struct raft_io *io, raft_term term)
+{
+    int rv = node_of(io)->messages.real.set_term(io, term);
+    if (rv == 0) mark_vote(node_of(io), true);
+    return rv;
+}
+
+static int set_vote(struct raft_io *io, raft_id id)
+{
+    int rv = node_of(io)->messages.real.set_vote(io, id);
+    if (rv == 0) mark_vote(node_of(io), true);
+    return rv;
+}
+
 static int start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv)
 {
     struct node *node = node_of(io);
     node->messages.take = recv;
-    return node->messages.start_io(io, msecs, tick, recv);
+    mark_vote(node, false); /* the last process may have died before its sync */
+    return node->messages.real.start(io, msecs, tick, recv);
 }
 
 int node_raft_io_init(struct node *node, const char *path)
@@ -85,7 +108,9 @@ int node_raft_io_init(struct node *node, const char *path)
     node->messages.null_transport = null_transport();
     int rv = raft_uv_init(&node->io, node->options.loop, path, &node->messages.null_transport);
     if (rv != 0) return rv;
-    node->messages.start_io = node->io.start;
+    node->messages.real = node->io;
+    node->io.set_term = set_term;
+    node->io.set_vote = set_vote;
     node->io.start = start;
     node->io.send = send_message;
     return 0;

@@ -13,7 +13,7 @@ struct raft_messages {    /* only node_raft_io.c changes it */
     raft_io_recv_cb take; /* raft's; NULL until raft starts */
     struct buf head;      /* of the message that is being sent */
     struct raft_uv_transport null_transport;
-    int (*start_io)(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv);
+    struct raft_io real; /* raft_uv's own functions */
 };
 
 /* raft_uv needs a transport, even if it only writes the disk. */

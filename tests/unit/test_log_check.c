@@ -14,6 +14,7 @@
 #include <uv.h>
 
 #include "base/buf.h"
+#include "base/wire.h"
 #include "cluster/raft/log_check.h"
 #include "cluster/raft/node_raft_io.h"
 #include "promise.h"
@@ -380,6 +381,80 @@ static void metadata_must_fit_one_another_and_the_log(void **state)
     buf_close(&one);
 }
 
+static void store_vote(uint64_t version, uint64_t term, uint64_t voted_for)
+{
+    char bytes[32] = {1};
+    little_store(bytes + 8, version, 8);
+    little_store(bytes + 16, term, 8);
+    little_store(bytes + 24, voted_for, 8);
+    write_file(version % 2 == 1 ? "metadata1" : "metadata2", slice_make(bytes, sizeof bytes));
+}
+
+static int mark_a_vote(void **state)
+{
+    (void)state;
+    store_vote(4, 3, 0);
+    store_vote(5, 3, 77);
+    log_check_mark_vote(root, false);
+    return 0;
+}
+
+static int forget_the_vote(void **state)
+{
+    (void)state;
+    store_vote(1, 1, 0);
+    remove_file("metadata2");
+    remove_file("vote-mark");
+    return 0;
+}
+
+static void no_damage_changes_a_vote_unnoticed(void **state)
+{
+    static const char *const names[] = {"metadata1", "metadata2", "vote-mark"};
+    struct log_check_found found;
+    struct errmsg errmsg;
+    (void)state;
+    for (size_t i = 0; i < 3; i++) {
+        buf_reset(&copy);
+        read_file(names[i], &copy);
+        uint8_t *bytes = (uint8_t *)copy.at;
+        for (size_t bit = 0; bit < 8 * copy.len; bit++) {
+            bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
+            write_file(names[i], buf_slice(&copy));
+            bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
+            int rv = log_check_raft_dir(&found, root, LOG_CHECK_START, &errmsg);
+            bool is_right = rv == 0 ? found.term == 3 && found.voted_for == 77 : i < 2;
+            if (!is_right) fail_msg("bit %zu of %s", bit, names[i]);
+        }
+        write_file(names[i], buf_slice(&copy));
+    }
+    remove_file("metadata1");
+    assert_damaged("votes are forgotten");
+    write_file("metadata1", slice_of(""));
+    assert_damaged("votes are forgotten");
+    store_vote(3, 2, 77);
+    assert_damaged("votes are forgotten");
+}
+
+static void a_mark_that_is_behind_or_torn_raises_no_alarm(void **state)
+{
+    static const char zeros[28];
+    struct log_check_found found;
+    struct errmsg errmsg;
+    (void)state;
+    write_file("metadata2", slice_of("")); /* the next write did not finish */
+    assert_int_equal(scan_root(&found, &errmsg), 0);
+    for (uint64_t version = 6; version < 16; version++) {
+        store_vote(version, version / 2 + 1, version % 2 * version);
+        assert_int_equal(scan_root(&found, &errmsg), 0);
+        if (version % 5 == 0) log_check_mark_vote(root, true);
+    }
+    for (size_t len = 0; len <= sizeof zeros; len++) {
+        write_file("vote-mark", slice_make(zeros, len));
+        assert_int_equal(scan_root(&found, &errmsg), 0);
+    }
+}
+
 static int count_entry(void *owner, uint64_t index, struct slice bytes)
 {
     assert_true(index > 50 && bytes.len == 1000);
@@ -626,6 +701,10 @@ int main(void)
         cmocka_unit_test(what_raft_wrote_is_read_whole),
         PROMISE("P12", a_bad_closed_segment_is_named),
         PROMISE("P12", metadata_must_fit_one_another_and_the_log),
+        cmocka_unit_test_setup_teardown(no_damage_changes_a_vote_unnoticed, mark_a_vote,
+                                        forget_the_vote),
+        cmocka_unit_test_setup_teardown(a_mark_that_is_behind_or_torn_raises_no_alarm, mark_a_vote,
+                                        forget_the_vote),
         PROMISE("P12", a_bad_snapshot_is_named),
         cmocka_unit_test(a_start_looks_at_what_raft_does_not),
         cmocka_unit_test(a_log_before_an_installed_snapshot_is_removed),
