@@ -161,6 +161,13 @@ struct cluster_status {
     uint64_t results[5];
 };
 
+/* Does the member get no new events, as far as this node can tell? It may still serve readers. */
+static inline bool member_is_stale(const struct member_status *member)
+{
+    return member->state == MEMBER_AWAY || member->state == MEMBER_CATCHING_UP ||
+           member->is_disk_full || member->is_still;
+}
+
 /* Returns this node's row, or NULL. */
 static inline const struct member_status *cluster_self(const struct cluster_status *cluster)
 {

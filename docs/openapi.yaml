@@ -2483,6 +2483,7 @@ components:
               problems: {type: array, items: *text, description: 'The checks that fail on its machine: see operations.md'}
               setting_warnings: {type: array, items: *text, description: Its doubtful settings. Private; empty otherwise}
               bot_warnings: {type: array, items: *text, description: The bots that it has refused. Private; empty otherwise}
+              stale: {type: boolean, description: 'It may lack recent changes: it is away, catches up or stores nothing'}
               healing:
                 type: array
                 description: What it has found wrong with its own data, and how far the repair is

@@ -256,6 +256,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     json_add_double(out, "rtt_ms", is_up && !member->is_self ? member->rtt_ms : (double)NAN, 3);
     add_word_or_null(out, "version", view->is_trusted ? member->version : NULL);
     json_add_bool(out, "disk_full", member->is_disk_full);
+    json_add_bool(out, "stale", member_is_stale(member));
     json_add_bool(out, "disk_slow", member->is_disk_slow);
     json_add_bool(out, "map_low", member->is_map_low);
     json_add_bool(out, "map_full", member->is_map_full);

@@ -8,6 +8,7 @@
 #include "cli/admin.h"
 #include "cli/claim_links.h"
 #include "cli/deleting.h"
+#include "cli/diagnosis.h"
 #include "cli/table.h"
 
 enum { ASK_MS = 10 * 1000, TEXT_MAX = 8192, OUT_MAX = 64 * 1024 * 1024, PASSWORD_MAX = 1024 };
@@ -185,6 +186,7 @@ static int change(const struct args *args, struct admin *admin, const struct acc
     buf_reset(&text);
     text_add_plain(&text, url);
     if (url.len > 0) fprintf(cli->out, "%.*s\n", (int)text.len, text.at);
+    if (strchr(verb->path, '*') != NULL) diagnosis_print_stale(admin); /* the rest only add */
     return CLI_DONE;
 }
 

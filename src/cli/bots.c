@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/admin.h"
+#include "cli/diagnosis.h"
 #include "cli/table.h"
 
 enum { ASK_MS = 5000, OUT_MAX = 1024 * 1024, PATH_MAX_BYTES = 1024 };
@@ -72,7 +73,9 @@ static int change(const struct args *args, struct admin_call call, struct client
         "It is not known whether the change was made: check 'livetea bots'. If the bot is "
         "there but you did not get its token, remove it and add it again";
     int code = admin_open(&admin);
-    return code != 0 ? code : admin_call(&admin, &call, result);
+    if (code == 0) code = admin_call(&admin, &call, result);
+    if (code == 0 && strcmp(call.method, "DELETE") == 0) diagnosis_print_stale(&admin);
+    return code;
 }
 
 /* Only the token goes to standard output, so that a shell can redirect it to a file. */

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "chat/chat.h"
 #include "cli/admin.h"
+#include "cli/diagnosis.h"
 
 enum { TEXT_MAX = 4096 };
 
@@ -75,6 +76,7 @@ int proposal_run(const struct args *args, const struct proposal *proposal)
         if (!args_has(args, "yes")) code = cli_confirm(args->cli, admin.command);
         if (code == 0) code = request(&admin, proposal, true);
         if (code == 0) fprintf(args->cli->out, "%s\n", proposal->done);
+        if (code == 0) diagnosis_print_stale(&admin);
     }
     return cli_finish(args->cli, code);
 }

@@ -95,3 +95,20 @@ bool diagnosis_print(struct admin *admin, const char *outcome)
     if (cause.len > 0) admin_report(admin, 0, "%.*s %s", (int)cause.len, cause.at, outcome);
     return cause.len > 0;
 }
+
+void diagnosis_print_stale(struct admin *admin)
+{
+    struct errmsg errmsg;
+    LOCAL_RESPONSE(response);
+    const struct json *members =
+        json_get(diagnosis_fetch_status(&admin->client, &response, &errmsg), "members");
+    for (size_t i = 0; i < json_count(members); i++) {
+        LOCAL_BUF(name, CAUSE_MAX);
+        text_add_plain(&name, json_text(json_at(members, i), "name"));
+        if (name.len > 0 && json_flag(json_at(members, i), "stale"))
+            admin_report(
+                admin, 0,
+                "%.*s may not know this yet. If people can still reach that node, stop it.",
+                (int)name.len, name.at);
+    }
+}

@@ -18,3 +18,5 @@ bool diagnosis_is_hidden(const struct json *status);
 /* Requests /status. If it shows a cause that will last, prints the cause, what to do and `outcome`
  * on err, and returns true. Otherwise prints nothing and returns false. */
 bool diagnosis_print(struct admin *admin, const char *outcome);
+/* Call it after a change. Names on err the nodes that may still show what the change took away. */
+void diagnosis_print_stale(struct admin *admin);

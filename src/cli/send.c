@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "chat/split.h"
+#include "cli/diagnosis.h"
 #include "cli/upload.h"
 #include "cli/write_request.h"
 
@@ -210,7 +211,9 @@ static int run_remove(const struct args *args)
     if (code == 0 && emoji != NULL) code = add_reaction(&write, emoji);
     if (code == 0 && (write.bearer.token[0] == '\0' || emoji != NULL)) code = sign(&write);
     write.done = emoji == NULL ? "The message was removed." : "The reaction was removed.";
-    return code != 0 ? code : write_request_send(&write, "DELETE");
+    if (code == 0) code = write_request_send(&write, "DELETE");
+    if (code == 0) diagnosis_print_stale(&write.admin);
+    return code;
 }
 
 const struct cli_command remove_command = {

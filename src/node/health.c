@@ -63,7 +63,7 @@ static void add_how_many_are_up(char out[HEALTH_SUMMARY_MAX], const struct clust
             : may_fail == 1 ? "one"
             : may_fail == 2 ? "two"
                             : "three");
-        if (all == 2) add(out, " Two voters are no safer than one: add a third.");
+        if (all == 2) add(out, " Both keep every message, but the chat needs both: add a third.");
     } else {
         if (has_silent_voter(cluster))
             add(out, "%s reaches %zu of %zu %s.", own_name(cluster), up, all, voters_word(cluster));
@@ -112,6 +112,24 @@ static const char *lost_voter(const struct cluster_status *cluster, uint64_t *aw
         if (member->away_ms < *away_ms) *away_ms = member->away_ms;
     }
     return count == 1 ? name : NULL;
+}
+
+/* After one more failure, there may be no quorum for these commands. */
+static void add_replacement(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *cluster)
+{
+    const char *lost = NULL, *spare = NULL;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct member_status *member = &cluster->members[i];
+        if (member->is_voter && member->state == MEMBER_AWAY && !member->is_silent)
+            lost = member->name;
+        if (!member->is_voter && member->state == MEMBER_FOLLOWER && !member->is_disk_full)
+            spare = member->name;
+    }
+    if (lost != NULL && spare != NULL)
+        add(out,
+            " If %s is lost for good, run livetea members remove %s, then livetea members promote "
+            "%s.",
+            lost, lost, spare);
 }
 
 static bool is_split(const struct cluster_status *cluster)
@@ -203,6 +221,7 @@ void health_summary(char out[HEALTH_SUMMARY_MAX], const struct cluster_status *c
         case HEALTH_DEGRADED:
             add_how_many_are_up(out, cluster);
             add_who_catches_up(out, cluster);
+            add_replacement(out, cluster);
             add_causes(out, cluster);
             return;
         case HEALTH_ELECTING:

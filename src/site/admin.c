@@ -40,7 +40,7 @@ struct admin_page {
     struct admin_row *rows;
     struct form_choice *keeps;
     size_t tabs_count, periods_count, rows_count, keeps_count, rules_count, purges;
-    struct slice words, uses, bot, sender, older, backup, health, team, rule, rule_help;
+    struct slice words, uses, bot, sender, older, backup, health, stale, team, rule, rule_help;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
     bool is_backup_old, may_raise_rule;
@@ -286,6 +286,11 @@ static void fill_refused_bots(struct form_page *page, struct admin_page *view)
 static void fill_health(struct form_page *page, struct admin_page *view)
 {
     const struct overview *overview = page->ctx->thread->overview;
+    for (size_t i = 0; i < overview->nodes_count; i++)
+        if (member_is_stale(&overview->nodes[i]) && overview->nodes_count > 1)
+            buf_printf(&page->text, "%s%s", page->text.len > 0 ? ", " : "",
+                       overview->nodes[i].name);
+    view->stale = form_page_keep(page);
     if (overview->health == HEALTH_OK && !overview->has_causes) return;
     for (size_t i = 0; i < overview->nodes_count; i++)
         if (overview->nodes[i].state == MEMBER_AWAY)

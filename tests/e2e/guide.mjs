@@ -131,7 +131,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   step('Add a machine: two join while people write, and the authority asks only the first', async t => {
     await writeDuring(t, async () => {
       await start(2);
-      assert.match(await guide.follow('Add a machine'), /Two voters are no safer than one/);
+      assert.match(await guide.follow('Add a machine'), /the chat needs both: add a third/);
       await start(3);
       assert.match(await guide.follow('Add a machine'), /All 3 nodes are up\. Any one may fail\./);
       pointTo(...guide.machines);

@@ -93,7 +93,7 @@ test('S-48 a node gets the secret and the shared settings, unreadable on the way
   const { out } = await run(['check-config', ...two.options(['--chat-rate', '5'])]);
   assert.ok(out.includes(`title = ${title} `));
   assert.match(out, /^rate = 5 +; --chat-rate$/m);
-  assert.match((await cluster.cli(['status'])).out, /Two voters are no safer than one/);
+  assert.match((await cluster.cli(['status'])).out, /the chat needs both: add a third/);
 
   for (const more of [['--cluster-join-token', token], []]) {
     assert.equal(await two.stop(), 0);

@@ -57,7 +57,8 @@ static void the_sentence_counts_voters(void **state)
     assert_says("fff", "3 of 3 nodes are up. They are choosing a leader.");
     assert_says("faa", "1 of 3 nodes is up. Nothing can be sent until another is back.");
     assert_says("Lffs", "All 3 voters are up. Any one may fail.");
-    assert_says("Lfas", "2 of 3 voters are up. No other may fail.");
+    assert_says("Lfas", "2 of 3 voters are up. No other may fail. If tea-3 is lost for good, run "
+                        "livetea members remove tea-3, then livetea members promote tea-4.");
     assert_says("La", "1 of 2 nodes is up. Nothing can be sent until tea-2 is back.");
     assert_says("", "This node has joined, and is waiting for the cluster to connect to it.");
     assert_says("Ls", "Only one node has a vote. If it fails, the chat stops.");
