@@ -1,6 +1,7 @@
 #include "cluster/members/node_admit.h"
 
 #include <errno.h>
+#include <sys/stat.h>
 
 #include "base/clock.h"
 #include "base/file.h"
@@ -32,7 +33,7 @@ struct used {
 struct admissions {
     struct change_request request; /* first, for on_changed */
     bool is_requested;             /* `request` waits for its response */
-    bool is_unreadable;            /* TOKENS could not be read, so no token is accepted */
+    int64_t closed_until_s;        /* accepts no token until those in a damaged TOKENS expire */
     uint64_t stepped_ms, take_over_ms;
     struct link *link; /* to the last new node, until that has read the response; or NULL */
     struct used used[USED_MAX];
@@ -89,8 +90,11 @@ void node_admit_start(struct node *node)
     data_dir_path(node->options.dir, "TOKENS", path, sizeof path);
     LOCAL_BUF(bytes, FILE_MAX);
     int rv = file_load(path, &bytes, NULL);
-    node->admissions->is_unreadable =
-        rv == 0 ? !decode(node->admissions, wire_of(buf_slice(&bytes))) : rv != ERR_NOT_FOUND;
+    if (rv == 0 ? decode(node->admissions, wire_of(buf_slice(&bytes))) : rv == ERR_NOT_FOUND)
+        return;
+    struct stat info;
+    int64_t written_s = stat(path, &info) == 0 ? info.st_mtime : now_s();
+    *node->admissions = (struct admissions){.closed_until_s = written_s + JOIN_TOKEN_MAX_S};
 }
 
 /* ---- accepting a token ---- */
@@ -135,7 +139,7 @@ static bool record(struct node *node, const struct join_ticket *ticket, const st
         if (used->stage == STAGE_OVER && used->expires_s <= trusted_s) *used = (struct used){0};
         if (used->expires_s == 0) place = used;
     }
-    if (place == NULL || node->admissions->is_unreadable) return false;
+    if (place == NULL || trusted_s < node->admissions->closed_until_s) return false;
     *place = (struct used){ticket->id, ticket->expires_s, STAGE_ADDING, *peer};
     if (save(node)) return true;
     *place = (struct used){0};
@@ -281,7 +285,6 @@ void node_admit_tick(struct node *node, uint64_t now_ms)
     struct admissions *admissions = node->admissions;
     if (node->phase != NODE_RUNNING || !node_has_leader(node)) return;
     if (!admissions->is_requested && node_votes(node, node->id)) take_over(node, now_ms);
-    if (admissions->is_unreadable) return;
     if (!is_due(&admissions->stepped_ms, now_ms, STEP_MS)) return;
     for (size_t i = 0; i < USED_MAX && !admissions->is_requested; i++)
         if (admissions->used[i].stage != STAGE_OVER) step(node, &admissions->used[i]);

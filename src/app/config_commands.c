@@ -16,6 +16,7 @@
 #include "config/admin.h"
 #include "config/reserves.h"
 #include "config/settings.h"
+#include "config/welcome.h"
 #include "node/worker/background.h"
 #include "setup/join.h"
 
@@ -168,6 +169,12 @@ static int run_serve(const struct args *args)
     LOCAL_BUF(warnings, TEXT_MAX);
     harden();
     int code = load(args, config, &warnings);
+    if (config->cluster.heal && welcome_restore(config)) {
+        buf_reset(&warnings);
+        buf_printf(&warnings, "%s/" JOINED_DIR " was damaged, and is restored\n",
+                   config->node.data_dir);
+        code = load(args, config, &warnings);
+    }
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
         code = use_join_token(args, config, &warnings);
     if (code == CLI_DONE) code = start(args->cli, config, &warnings);

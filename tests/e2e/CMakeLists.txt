@@ -91,6 +91,8 @@ endforeach()
 
 livetea_e2e(cluster_page browser)
 livetea_e2e(demo nodes)
+livetea_e2e(small_files nodes)
+livetea_e2e(stale_nodes nodes)
 livetea_e2e(heartbeat long)
 
 # These install the Debian package, which is made once for all.
