@@ -6,7 +6,7 @@ import path from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { top } from '../lib/cluster.mjs';
 import { demoEnv } from '../lib/demo.mjs';
-import { json, postJson } from '../lib/http.mjs';
+import { json, postJson, request } from '../lib/http.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -85,6 +85,34 @@ test('cut: with one link missing, the node that reaches both takes over', limit,
   await writes(apart);
   const { members } = await status(between);
   assert.deepEqual(members[apart - 1].hears, [`tea-${between}`]);
+});
+
+for (const [command, n, cause, words] of [['wipe', 1, 'empty', 'lost its data'],
+  ['damage', 2, 'damaged', 'found damaged data']]) {
+  test(`${command}: the node heals, and every node tells of it`, limit, async () => {
+    await writes(await leader());
+    assert.match(await demo(command, n), new RegExp(`^Healing of tea-${n} \\(done\\): \\w`, 'm'));
+    await writes(n);
+    const isDone = one => one.cause === cause && one.step === 'done';
+    for (const asked of [1, 2, 3]) {
+      await until(`tea-${asked} shows it`, async () => {
+        const { members, events } = await status(asked);
+        const page = (await request(`${url(asked)}/-/cluster`)).text;
+        return members[n - 1].healing.some(isDone) && events.some(isDone) &&
+          page.includes(`It ${words}, and works normally again<`);
+      });
+    }
+    const { text } = await request(`${url(n)}/metrics`);
+    assert.ok(text.includes(`livetea_healing{cause="${cause}",step="done"} 1\n`));
+    const outside = await request(`${url(n)}/status`, { headers: { 'x-forwarded-for': '::2' } });
+    assert.equal(JSON.parse(outside.text).members[n - 1].healing.find(isDone).detail, null);
+  });
+}
+
+test('wipe: nothing is deleted while another node is down', limit, async () => {
+  await demo('kill', 3);
+  assert.match((await run('wipe', 1)).err, /the cluster is not well/);
+  await writes(1);
 });
 
 test('wrong arguments cut nothing', limit, async () => {
