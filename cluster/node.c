@@ -198,6 +198,7 @@ static void tick_running(struct node *node, uint64_t now_ms)
     node_requests_tick(node, now_ms);
     node_fitness_tick(node, now_ms);
     node_gap_tick(node, now_ms);
+    node_mend_tick(node, now_ms);
     node_markers_tick(node, now_ms);
     node_digests_tick(node, now_ms);
     node_rollback_tick(node, now_ms);

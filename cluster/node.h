@@ -34,7 +34,7 @@
 #include "cluster/requests.h"
 #include "cluster/status.h"
 #include "store/data_dir.h"
-#include "store/event_store.h"
+#include "store/mend.h"
 #include "store/read_markers.h"
 #include "store/webhook_cursors.h"
 
@@ -48,6 +48,8 @@ struct node_handler {
     /* All events of the raft entry at `index` have been reported; it may have none. The event store
      * may write up to here. */
     void (*on_entry)(void *owner, uint64_t index);
+    /* Call event_store_mend, release the copy, and pass the result to node_mended. */
+    void (*on_mend)(void *owner, const struct mending *mending);
     /* node_status has changed: role, leader, readiness, or the state of a member. */
     void (*on_change)(void *owner);
     /* Something happened that the page /cluster lists: a new leader, a node that went away, a full
@@ -140,6 +142,8 @@ uint64_t node_raft_durable(const struct node *node);
  * ready (status.h). */
 void node_disk(struct node *node, uint64_t free_bytes);
 
+/* The result of on_mend. */
+void node_mended(struct node *node, int status);
 /* A commit of the event store has succeeded after this time. */
 void node_committed(struct node *node, uint64_t took_ms);
 

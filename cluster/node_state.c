@@ -136,6 +136,7 @@ int node_event_at(const struct node *node, uint64_t number, struct event *event)
     int rv = event_reader_once(&reader, node->options.store, NULL);
     if (rv != 0) return rv;
     rv = event_reader_get(reader, number, event, NULL);
+    if (rv == 0 && event->is_unreadable) rv = ERR_UNREADABLE;
     event->room = event->sender = event->body = slice_make(NULL, 0); /* they point into the store */
     event_reader_close(reader);
     return rv;

@@ -6,7 +6,7 @@
  *   node, status, node_raft, node_admit, node_change_request, node_change, node_join, node_replace,
  *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap,
  *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
- *   node_bots, node_raft_io, node_files, node_healing, node_state
+ *   node_bots, node_mend, node_raft_io, node_files, node_healing, node_state
  *
  * A node goes through these phases:
  *
@@ -53,6 +53,7 @@
 #include "cluster/replicate/forward.h"
 #include "cluster/replicate/node_commands.h"
 #include "cluster/replicate/node_gap.h"
+#include "cluster/replicate/node_mend.h"
 
 enum node_phase {
     NODE_STARTING,
@@ -92,6 +93,7 @@ struct node {
     struct gap gap;                             /* node_gap.c */
     struct history history;                     /* node_history.c */
     struct rollback rollback;                   /* node_rollback.c */
+    struct mender mender;                       /* node_mend.c */
     struct healings healings;                   /* node_healing.c */
     struct rivals rivals;                       /* node_rivals.c */
     struct log_wipe log_wipe;                   /* node_wipe.c */

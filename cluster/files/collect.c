@@ -57,6 +57,7 @@ static bool is_needed(const struct pass *pass, const struct stored_file *file)
     if (rv == ERR_NOT_FOUND)
         return pass->last_ms <= began_ms + FILE_SEND_MAX_MS || began_ms < pass->first_ms;
     if (rv != 0 || event_reader_get(reader, number, &event, NULL) != 0) return true;
+    if (awaits_copy(&event)) return true;
     if (lists(&event, &file->ref) && !event_reader_hides(reader, &event)) return true;
     /* A node that was away during the removal still has the upload, too. */
     if (event.is_erased || event_reader_hides(reader, &event))

@@ -96,6 +96,7 @@ static int check_digest(struct fsm *fsm, const struct manifest *manifest, struct
     struct digest digest;
     if (manifest->number == 0) return 0;
     int rv = fsm_digest(fsm, manifest->number, &digest);
+    if (rv == ERR_UNREADABLE) return 0; /* heartbeats compare later digests */
     if (rv != 0) {
         return errmsg_fail(errmsg, ERR_DATA,
                            "the raft log's snapshot ends with event %" PRIu64

@@ -43,7 +43,8 @@ static bool keep(void *owner, const struct event *event, struct slice bytes)
 {
     struct read *read = owner;
     bool is_full = read->body.len - BACKFILL_HEAD_SIZE + 4 + bytes.len > read->bytes;
-    (void)event;
+    /* Only an erased placeholder is final. The receiver compares the digest of its last event. */
+    if (awaits_copy(event) || (event->is_unreadable && event->number == read->up_to)) return false;
     if (is_full && read->head.count > 0) return false;
     wire_put(&read->body, bytes.len, 4);
     buf_add(&read->body, bytes);
@@ -61,8 +62,7 @@ static int read_events(struct read *read)
     read->head.last = meta.number;
     if (read->from <= up_to) {
         rv = event_reader_from(reader, read->from, up_to - read->from + 1, keep, read);
-        /* The store says that it has the event, so it must be there. */
-        if (rv == 0 && read->head.count == 0) rv = ERR_DATA;
+        if (rv == 0 || rv == ERR_UNREADABLE) rv = read->head.count == 0 ? ERR_UNREADABLE : 0;
     }
     event_reader_close(reader);
     return rv;
@@ -116,13 +116,15 @@ static void respond(struct backfill_read *reads, struct read *read)
     uint64_t damaged_at = head->from + head->count;
     if (read->status == 0) {
         head->status = BACKFILL_NONE;
+    } else if (read->status == ERR_UNREADABLE) {
+        head->status = BACKFILL_DAMAGED;
     } else {
         head->status = read->status == ERR_DATA ? BACKFILL_DAMAGED : BACKFILL_BUSY;
         log_error("events cannot be read for another node", "number=%" PRIu64 " reason=\"%s\"",
                   damaged_at, err_words(read->status));
     }
     reply_without_events(reads, read->peer, read->request, head);
-    if (head->status != BACKFILL_DAMAGED) return;
+    if (read->status != ERR_DATA) return;
     reads->handler.on_damaged(reads->handler.owner, damaged_at);
 }
 

@@ -2,8 +2,8 @@
  * thread never waits for the disk.
  *
  * There is one read at a time for each peer, and at most BACKFILL_READS_MAX in all. Further
- * requests are answered BUSY. If an event cannot be read, the response is DAMAGED, and on_damaged
- * must end this node.
+ * requests are answered BUSY. If an event cannot be read, the response is DAMAGED. on_damaged
+ * follows, unless the store can mend the event (store/mend.h).
  */
 #pragma once
 #include <uv.h>

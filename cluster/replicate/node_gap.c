@@ -106,6 +106,7 @@ static void on_shunned(void *owner, uint64_t peer, const char *why)
 
 int node_on_events(struct node *node, const struct rpc_frame *frame)
 {
+    if (node_mend_heard(node, frame)) return 0;
     return backfill_heard(node->gap.backfill, frame->peer, frame->id, frame->body, clock_ms());
 }
 
@@ -134,9 +135,9 @@ static void reply(void *owner, uint64_t peer, uint64_t request, struct slice bod
 
 static void on_damaged(void *owner, uint64_t number)
 {
-    const struct node *node = owner;
-    node_fatal_data(node, "event %" PRIu64 " of the history in %s cannot be read", number,
-                    node->options.dir->path);
+    struct node *node = owner;
+    node_damaged(node, "event %" PRIu64 " of the history in %s cannot be read", number,
+                 node->options.dir->path);
 }
 
 int node_on_events_ask(struct node *node, const struct rpc_frame *frame)

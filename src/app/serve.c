@@ -56,6 +56,7 @@
 #include "node/sign_in_services.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
+#include "projections/checkpoint.h"
 #include "store/read_all.h"
 #include "webhooks/delivery.h"
 
@@ -408,14 +409,18 @@ static void on_rebuilt(void *owner, uint64_t number, uint64_t of)
     log_info("derived tables", "number=%" PRIu64 " of=%" PRIu64, number, of);
 }
 
-/* Rebuilds the tables that are derived from events, if another release wrote them or the last
- * rebuild did not finish. */
-static int rebuild(struct event_store *store, struct errmsg *errmsg)
+/* Rebuilds the tables that are derived from events, if another release wrote them, the last
+ * rebuild did not finish, or a placeholder was replaced. */
+static int rebuild(const struct server *server, struct errmsg *errmsg)
 {
+    char checkpoint[512];
+    struct event_store *store = server->event_store;
     struct event_store_damage damage;
     uint64_t started_ms = clock_ms(), told_ms = started_ms;
     if (!event_store_must_rebuild(store)) return 0;
     log_info("derived tables are made again", "note=\"the node starts after that\"");
+    data_dir_path(&server->dir, CHECKPOINT_FILE, checkpoint, sizeof checkpoint);
+    checkpoint_clean(checkpoint, false);
     int rv = event_store_rebuild(store, on_rebuilt, &told_ms, &damage, errmsg);
     if (rv == 0) log_info("derived tables", "took_ms=%" PRIu64, clock_ms() - started_ms);
     return rv;
@@ -431,10 +436,10 @@ static _Noreturn void end_damaged(struct server *server, const char *error_messa
     fatal(3, "data not usable", text);
 }
 
-/* Returns only if the node can heal. Any thread. */
+/* Returns only if the node may heal. Any thread. */
 static void note_damage(struct server *server, const char *error_message)
 {
-    if (!server->dir.rejoin.is_possible) end_damaged(server, error_message);
+    if (!server->first->cluster.heal) end_damaged(server, error_message);
     if (atomic_exchange(&server->is_damaged, true)) return;
     errmsg_set(&server->damage, "%s", error_message);
     mailbox_signal(&server->mailbox, MSG_RESTART);
@@ -449,6 +454,30 @@ static void on_damage(void *owner, const char *what)
     note_damage(server, error_message);
 }
 
+/* LMDB has crashed, maybe in a write, so this thread cannot go on. The next start heals. */
+static void on_fault(void *owner, const char *what)
+{
+    struct server *server = owner;
+    struct errmsg reason, errmsg;
+    errmsg_set(&reason, "the history in %s is damaged: %s", server->dir.path, what);
+    if (!server->dir.rejoin.is_possible) end_damaged(server, reason.text);
+    int rv = rejoin_begin(&server->dir, false, reason.text, &errmsg);
+    fatal(1, "the node heals at its next start", rv == 0 ? reason.text : errmsg.text);
+}
+
+/* All threads have stopped. Returns 0 if the node can start again. */
+static int heal(struct server *server)
+{
+    alarm(0); /* a rebuild may take minutes */
+    int rv = server->event_store == NULL
+                 ? ERR_DATA
+                 : event_store_mend_tables(server->event_store, &server->errmsg);
+    if (rv == 0) log_warn("derived tables were made again", "reason=\"%s\"", server->damage.text);
+    if (rv == 0 || rv == ERR_FULL) return rv;
+    if (!server->dir.rejoin.is_possible) end_damaged(server, server->damage.text);
+    return rejoin_begin(&server->dir, false, server->damage.text, &server->errmsg);
+}
+
 static int open_history(struct server *server, struct errmsg *errmsg)
 {
     static char history[512];
@@ -456,9 +485,11 @@ static int open_history(struct server *server, struct errmsg *errmsg)
     struct event_store_options options = {.dir = history,
                                           .map_bytes = server->config->store.map_size,
                                           .on_damage = on_damage,
+                                          .on_fault = on_fault,
+                                          .may_heal = server->config->cluster.heal,
                                           .damage_owner = server};
     int rv = event_store_open(&server->event_store, &options, errmsg);
-    if (rv == 0) rv = rebuild(server->event_store, errmsg);
+    if (rv == 0) rv = rebuild(server, errmsg);
     if (rv == ERR_DATA) note_damage(server, errmsg->text);
     return rv;
 }
@@ -658,8 +689,7 @@ static void run_once(struct server *server)
         uv_run(&server->loop, UV_RUN_DEFAULT);
         stop_all(server);
     }
-    if (server->is_damaged && (rv == 0 || server->domain == NULL))
-        rv = rejoin_begin(&server->dir, false, server->damage.text, &server->errmsg);
+    if (server->is_damaged && (rv == 0 || server->domain == NULL)) rv = heal(server);
     if (rv != 0) {
         log_error("cannot start", "reason=\"%s\"",
                   server->errmsg.text[0] == '\0' ? err_words(rv) : server->errmsg.text);

@@ -562,9 +562,11 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
     if (!has_seq && event->seq > room->seq) return "its room lacks the message";
     if (event->at_ms < chat->at_ms) return "its time is before the last event's";
     if (event->at_ms > AT_MS_MAX) return "its time is out of range";
-    if (event->previous_at_ms != room->last_at_ms)
+    struct sender_id unknown = sender_id_unknown();
+    bool has_place = !event->is_unreadable && !sender_id_equal(&room->last_sender_id, &unknown);
+    if (has_place && event->previous_at_ms != room->last_at_ms)
         return "its time of the previous message in the room is wrong";
-    if (event->run != (has_seq ? run_of(room, event) : 0))
+    if (has_place && event->run != (has_seq ? run_of(room, event) : 0))
         return "its place under its heading is wrong";
     if (!event_follows(event, &chat->digest)) return "its digest does not follow from the last one";
     if (dedup_find(&chat->window, &event->id) != NULL) return "its command id was used before";

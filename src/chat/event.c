@@ -126,11 +126,12 @@ struct shared *event_encode(const struct event *event)
     pack_member_text(&packer, "type", event_kinds[event->kind].type);
     pack_u64(&packer, "v", version_of(event));
     pack_u64(&packer, "number", event->number);
-    pack_key(&packer, event->is_imported ? "imported" : "index");
-    if (event->is_imported)
+    if (event->is_unreadable || event->is_imported) {
+        pack_key(&packer, event->is_unreadable ? "unreadable" : "imported");
         pack_flag(&packer, true);
-    else
-        msgpack_pack_uint64(&packer, event->index);
+    } else {
+        pack_u64(&packer, "index", event->index);
+    }
     pack_member_text(&packer, "room", event->room);
     pack_u64(&packer, "seq", event->seq);
     pack_member_sixteen(&packer, "sender_id", event->sender_id.bytes);
@@ -205,10 +206,12 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
 {
     event->number = take_u64(cursor, take_key(cursor, "number"));
     event->is_imported = has_key(cursor, "imported");
-    if (!event->is_imported)
+    event->is_unreadable = has_key(cursor, "unreadable");
+    const char *flag = event->is_imported ? "imported" : "unreadable";
+    if (!event->is_imported && !event->is_unreadable)
         event->index = take_u64(cursor, take_key(cursor, "index"));
-    else if (!take_bool(cursor, take_key(cursor, "imported")))
-        fail(cursor, "imported");
+    else if (!take_bool(cursor, take_key(cursor, flag)))
+        fail(cursor, flag);
     event->room = take_text(cursor, ROOM_MAX, take_key(cursor, "room"));
     event->seq = take_u64(cursor, take_key(cursor, "seq"));
     take_sixteen(cursor, event->sender_id.bytes, take_key(cursor, "sender_id"));
@@ -247,12 +250,18 @@ static void check_place(struct cursor *cursor, const struct event *event)
     if (left(cursor) > 0) fail(cursor, "bytes after the last member");
 }
 
+bool event_is_intact(struct slice bytes)
+{
+    return bytes.len >= 4 && bytes.len <= EVENT_BYTES_MAX &&
+           crc32c(slice_first(bytes, bytes.len - 4)) == little_load_u32(bytes.at + bytes.len - 4);
+}
+
 int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg)
 {
     if (bytes.len < 4 || bytes.len > EVENT_BYTES_MAX)
         return errmsg_fail(errmsg, ERR_FORMAT, "event: impossible size of %zu bytes", bytes.len);
     struct slice packed = slice_first(bytes, bytes.len - 4);
-    if (crc32c(packed) != little_load_u32(bytes.at + packed.len))
+    if (!event_is_intact(bytes))
         return errmsg_fail(errmsg, ERR_FORMAT, "event: checksum does not match");
 
     /* All versions begin like this. A newer one may have another number of members. */
@@ -330,7 +339,44 @@ bool event_peek_has_subject(struct slice bytes)
     return take_map(&cursor) > EVENT_MEMBERS;
 }
 
+bool event_peek_has_end(struct slice bytes)
+{
+    enum { DIGEST_KEY = 7 + 2 + 16 + 4, ID_KEY = 2 + 2 + 16 + DIGEST_KEY }; /* from the end */
+    /* A wrong size may reach exactly to the end of another event. No text has these bytes. */
+    struct slice key = slice_of("\xa6"
+                                "digest\xc4\x10");
+    return bytes.len >= ID_KEY && bytes.len <= EVENT_BYTES_MAX &&
+           memmem(bytes.at, bytes.len - ID_KEY, key.at, key.len) == NULL &&
+           (slice_starts(slice_skip(bytes, bytes.len - DIGEST_KEY), key) ||
+            slice_starts(slice_skip(bytes, bytes.len - ID_KEY), slice_of("id\xc4\x10")));
+}
+
+struct sender_id sender_id_unknown(void)
+{
+    struct sender_id id;
+    memset(&id, 0xff, sizeof id);
+    return id;
+}
+
 /* ---- digests ---- */
+
+struct digest digest_unknown(void)
+{
+    struct digest digest;
+    memset(&digest, 0xff, sizeof digest);
+    return digest;
+}
+
+static bool is_unknown(const struct digest *digest)
+{
+    struct digest unknown = digest_unknown();
+    return memcmp(digest, &unknown, sizeof unknown) == 0;
+}
+
+bool digests_agree(const struct digest *a, const struct digest *b)
+{
+    return memcmp(a, b, sizeof *a) == 0 || is_unknown(a) || is_unknown(b);
+}
 
 static void hash(struct digest *out, const struct slice *parts, size_t parts_count)
 {
@@ -419,6 +465,7 @@ bool event_follows(const struct event *event, const struct digest *previous)
 {
     struct digest expected;
     if (event->is_erased && event->is_plain) return true;
+    if (event->is_unreadable || is_unknown(previous)) return true;
     event_digest(&expected, previous, event);
     return memcmp(&expected, &event->digest, sizeof expected) == 0;
 }
@@ -436,7 +483,7 @@ struct shared *event_erase(const struct event *event)
 
 uint64_t event_content(const struct event *event)
 {
-    if (event->is_erased) return 0;
+    if (event->is_erased || event->is_unreadable) return 0;
     return command_content(&(struct command){.kind = event->kind,
                                              .about = event->about,
                                              .thread = event->thread,

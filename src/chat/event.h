@@ -15,6 +15,8 @@
  *   number           uint     position in the history: 1, 2, 3...
  *   index            uint     of its raft entry
  *   or imported      bool     from version 4 on: true. An import from Slack has made the event
+ *   or unreadable    bool     true. It is a placeholder (store/mend.h), which releases up to 0.4.0
+ *                             reject like the damaged message that it stands for
  *   room             str      1 to ROOM_MAX bytes; empty for an account or the whole chat
  *   seq              uint     position in its room: 1, 2, 3...; 0 without a room, or before its
  *                             first message
@@ -71,10 +73,11 @@
 struct event {
     enum event_kind kind;
     uint64_t number;
-    uint64_t index;   /* 0 if it is imported */
-    bool is_imported; /* from Slack: it triggers no webhook, and makes no note */
-    uint64_t seq;     /* of a change: that of the message. About a room: of its last message */
-    uint64_t about;   /* number of another message (kinds.h), or 0 */
+    uint64_t index;     /* 0 if it is imported */
+    bool is_imported;   /* from Slack: it triggers no webhook, and makes no note */
+    bool is_unreadable; /* a placeholder; its digest and its sender may be unknown */
+    uint64_t seq;       /* of a change: that of the message. About a room: of its last message */
+    uint64_t about;     /* number of another message (kinds.h), or 0 */
     /* For a reply in a thread and for its removal: number of the thread's first message, which is
      * not a reply itself. Else 0. */
     uint64_t thread;
@@ -108,6 +111,18 @@ static inline bool is_message(const struct event *event)
 {
     return event->kind == EVENT_MESSAGE_SENT;
 }
+
+/* Is it a placeholder whose message is still wanted? */
+static inline bool awaits_copy(const struct event *event)
+{
+    return event->is_unreadable && !event->is_erased;
+}
+
+/* A placeholder's values for what is unknown. */
+struct digest digest_unknown(void);
+struct sender_id sender_id_unknown(void);
+/* Are they equal, or is one unknown? */
+bool digests_agree(const struct digest *a, const struct digest *b);
 
 /* A reply in a thread is a message of its room, with the next seq. So programs that know no threads
  * get it like any other. But the room's page leaves it out, and it does not count as unread. */
@@ -159,6 +174,7 @@ static inline bool may_be_v3(const struct event *event)
 /* Can an event of its kind and content have its version? */
 static inline bool is_version_lawful(const struct event *event)
 {
+    if (event->is_unreadable && !is_message(event)) return false;
     if (event->is_imported && (event->version < FORMAT_IMPORTED || event->index != 0)) return false;
     if (event->version == FORMAT_NAMED_VERSION) return may_be_v3(event);
     return event->version <= DATA_FORMAT_NEWEST;
@@ -195,6 +211,10 @@ struct shared *event_encode(const struct event *event);
 /* Returns 0, ERR_FORMAT if the event is damaged, or ERR_TOO_LARGE if its version or kind is
  * unknown. The slices of `event` point into `bytes`. */
 int event_decode(struct event *event, struct slice bytes, struct errmsg *errmsg);
+/* Does its checksum match? */
+bool event_is_intact(struct slice bytes);
+/* Is one of the last two keys in its place? Then a damaged event still has the right size. */
+bool event_peek_has_end(struct slice bytes);
 /* These find a member of an encoded event quickly, without checking the event. An erased body is
  * empty. */
 struct slice event_peek_type(struct slice bytes);
@@ -210,7 +230,8 @@ void event_body_hash(struct digest *out, const struct event *event);
 /* Computes the digest from the previous event's. Not for an erased event of version 1. */
 void event_digest(struct digest *out, const struct digest *previous, const struct event *event);
 /* Does the event's digest follow from the previous event's? True for an erased event of version 1,
- * whose digest only the next event's can confirm. */
+ * whose digest only the next event's can confirm. Also true for a placeholder, and after an
+ * unknown digest. */
 bool event_follows(const struct event *event, const struct digest *previous);
 
 /* Makes the event without its body, as it is stored after the message was removed. Returns one

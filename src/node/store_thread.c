@@ -9,11 +9,14 @@
 
 enum { WIPE_EVERY_MS = 50 }; /* between two steps, so that they do not slow down appends */
 
+enum { PATROL_EVERY_MS = 1000 };
+
 struct store_thread {
     uv_thread_t thread;
     uv_loop_t loop;
     uv_timer_t timer;      /* active while events wait for a commit, or for free disk space */
     uv_timer_t wipe_timer; /* active while the file may have texts that were removed */
+    uv_timer_t patrol_timer;
     struct wipe wipe;
     struct mailbox mailbox, *domain;
     struct event_store *store;
@@ -24,6 +27,7 @@ struct store_thread {
     struct histogram fsync;
     uint64_t took_ms; /* of the last commit */
     bool is_full;
+    bool is_damaged; /* the store has told its owner, who stops this thread */
 };
 
 static void tell_domain(struct store_thread *store)
@@ -52,8 +56,10 @@ static void on_wipe(uv_timer_t *timer)
 {
     struct store_thread *store = timer->data;
     struct errmsg errmsg = {{0}};
+    if (store->is_damaged) return;
     int rv = wipe_step(&store->wipe, store->store, &errmsg);
-    if (rv == ERR_BUSY || rv == ERR_FULL) return; /* the timer goes on */
+    store->is_damaged = rv == ERR_DATA;
+    if (rv == ERR_BUSY || rv == ERR_FULL || rv == ERR_UNREADABLE || rv == ERR_DATA) return;
     if (rv != 0) fatal(1, "event store failed", errmsg.text);
     uv_timer_stop(timer);
     log_info("removed texts are overwritten", "file=history/data.mdb");
@@ -73,7 +79,7 @@ static void no_room(struct store_thread *store, const struct errmsg *errmsg)
     tell_domain(store);
 }
 
-/* Stops the timer, unless the disk is full. */
+/* Stops the timer, unless the events have to wait. */
 static void commit(struct store_thread *store)
 {
     struct errmsg errmsg = {{0}};
@@ -82,7 +88,9 @@ static void commit(struct store_thread *store)
                                   .index = store->index,
                                   .raft_durable = store->raft_durable};
     uint64_t before_ns = clock_ns();
-    int rv = event_store_append(store->store, &append, &errmsg);
+    int rv = store->is_damaged ? ERR_DATA : event_store_append(store->store, &append, &errmsg);
+    store->is_damaged = rv == ERR_DATA;
+    if (rv == ERR_UNREADABLE || rv == ERR_DATA) return;
     if (rv == ERR_FULL) {
         no_room(store, &errmsg);
         return;
@@ -129,12 +137,28 @@ static void append(struct store_thread *store, struct events_msg *msg)
     if (store->count >= STORE_BATCH_EVENTS_MAX) commit(store);
 }
 
+static void on_patrol(uv_timer_t *timer)
+{
+    const struct store_thread *store = timer->data;
+    if (!store->is_damaged) event_store_patrol(store->store);
+}
+
+static void mend(struct store_thread *store, struct mend_msg *msg)
+{
+    struct errmsg errmsg = {{0}};
+    msg->status = event_store_mend(store->store, &msg->mending, &errmsg);
+    if (msg->status == ERR_IO) fatal(1, "event store failed", errmsg.text);
+    shared_unref(msg->mending.copy);
+    mailbox_send(store->domain, &msg->msg);
+}
+
 static void stop(struct store_thread *store)
 {
     if (uv_is_active((uv_handle_t *)&store->timer) && !store->is_full) commit(store);
     if (store->is_full) log_warn("stopped without room for events", "events=%zu", store->count);
     uv_close((uv_handle_t *)&store->timer, NULL);
     uv_close((uv_handle_t *)&store->wipe_timer, NULL);
+    uv_close((uv_handle_t *)&store->patrol_timer, NULL);
     mailbox_close(&store->mailbox);
 }
 
@@ -143,6 +167,10 @@ static void on_msg(void *owner, struct msg *msg)
     struct store_thread *store = owner;
     if (msg->kind == MSG_APPEND) {
         append(store, (struct events_msg *)msg);
+        return;
+    }
+    if (msg->kind == MSG_MEND) {
+        mend(store, (struct mend_msg *)msg);
         return;
     }
     assert(msg->kind == MSG_LOG_MARK || msg->kind == MSG_STOP);
@@ -167,7 +195,9 @@ int store_thread_start(struct store_thread **out, struct event_store *event_stor
     if (rv != 0) return errmsg_fail(errmsg, ERR_IO, "store thread: %s", uv_strerror(rv));
     uv_timer_init(&store->loop, &store->timer);
     uv_timer_init(&store->loop, &store->wipe_timer);
-    store->timer.data = store->wipe_timer.data = store;
+    uv_timer_init(&store->loop, &store->patrol_timer);
+    store->timer.data = store->wipe_timer.data = store->patrol_timer.data = store;
+    uv_timer_start(&store->patrol_timer, on_patrol, PATROL_EVERY_MS, PATROL_EVERY_MS);
     plan_wipe(store); /* the last run may have ended before it was done */
     mailbox_init(&store->mailbox, &store->loop, on_msg, store);
 

@@ -12,6 +12,7 @@
 #include "projections/projections.h"
 #include "push/sender.h"
 #include "store/about.h"
+#include "store/mend.h"
 
 struct config;
 struct web_thread;
@@ -48,6 +49,7 @@ enum msg_kind {
     MSG_PUSH_TEST,    /* web -> push: returns when the push service has answered */
     MSG_RETURNED,     /* any -> web: a struct round_trip with its result */
     MSG_HURRY,        /* web -> domain: a reader waits for the store, so hold no events back */
+    MSG_MEND,         /* domain -> store, and back: replaces a damaged event */
     MSG_LOG_MARK,     /* domain -> store: raft_durable, while the events are held back */
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
     MSG_DURABLE,      /* store -> domain -> web: a commit has ended, or has found no room */
@@ -318,6 +320,12 @@ struct markers_msg { /* MSG_MARKERS */
         size_t bucket;
         struct shared *records; /* the whole bucket; one reference */
     } changes[];
+};
+
+struct mend_msg { /* MSG_MEND */
+    struct msg msg;
+    struct mending mending; /* the store thread releases the copy */
+    int status;
 };
 
 struct durable_msg { /* MSG_DURABLE */

@@ -23,6 +23,7 @@
 #include "offline/data_files.h"
 #include "offline/progress.h"
 #include "store/markers_file.h"
+#include "store/mend.h"
 
 enum { PATH_SIZE = 512, BATCH_EVENTS = 16 * 1024, ASIDE_MAX = 1000 };
 
@@ -66,9 +67,11 @@ static int open_history(struct recover *recover)
     if (!is_there)
         return errmsg_fail(&recover->errmsg, ERR_DATA,
                            "%s is missing: there is no history to begin with", path);
-    rv = event_store_open(&recover->store,
-                          &(struct event_store_options){.dir = path, .is_offline = true},
-                          &recover->errmsg);
+    rv = event_store_open(
+        &recover->store,
+        &(struct event_store_options){.dir = path, .is_offline = true, .may_heal = true},
+        &recover->errmsg);
+    if (rv == 0) rv = event_store_salvage(recover->store, &recover->errmsg);
     if (rv != 0) return rv;
     progress_begin(&progress, recover->cli, "checking events");
     rv = event_store_verify(recover->store, progress_tell, &progress, &damage, &recover->errmsg);

@@ -9,6 +9,7 @@
 #include "base/reserve.h"
 #include "cli/file_words.h"
 #include "cluster/raft/log_check.h"
+#include "offline/backup_reader.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"
 #include "offline/progress.h"
@@ -18,6 +19,7 @@
 #include "store/event_store.h"
 #include "store/lmdb_file.h"
 #include "store/markers_file.h"
+#include "store/mend.h"
 #include "store/read_all.h"
 #include "store/sweep.h"
 
@@ -26,6 +28,9 @@ enum { PATH_SIZE = 512 };
 static const struct option_spec verify_options[] = {
     DATA_DIR_ROW("The node's data directory."),
     {.name = "rebuild", .help = "Make the derived tables again from the events, then check."},
+    {.name = "backup",
+     .argument = "FILE",
+     .help = "Replace damaged events by those of this backup, then rebuild and check."},
     DATA_FILES_ROW(" They replace missing and damaged ones."),
     {.name = "without-files", .help = "Do not check uploaded files."},
     DATA_FILES_DIR_ROW};
@@ -35,10 +40,13 @@ enum part { PART_RAFT, PART_HISTORY, PARTS };
 struct verify {
     const struct cli *cli;
     bool must_rebuild;
+    struct backup_reader backup; /* its file is NULL without --backup */
     struct data_dir dir;
     struct log_check_found raft;
     struct event_store *store;
     struct event_meta meta;
+    struct flaw flaw; /* the first one */
+    uint64_t placeholders;
     struct data_files files;
     bool is_bad[PARTS];
     bool is_derived_bad, has_failed;
@@ -119,11 +127,54 @@ static int open_history(struct verify *verify, struct event_store_damage *damage
     progress_begin(&progress, verify->cli, "pages");
     int rv = lmdb_file_check(path, progress_tell, &progress, damage, errmsg);
     progress_end(&progress);
-    struct event_store_options options = {
-        .dir = path, .read_only = !verify->must_rebuild, .is_offline = true, .is_unchecked = true};
+    struct event_store_options options = {.dir = path,
+                                          .read_only = !verify->must_rebuild,
+                                          .is_offline = true,
+                                          .is_unchecked = true,
+                                          .may_heal = true};
     if (rv == 0) rv = event_store_open(&verify->store, &options, errmsg);
     if (rv == 0) event_store_meta(verify->store, &verify->meta);
     return rv;
+}
+
+static int on_backup_event(void *owner, const struct event *event, struct shared *bytes)
+{
+    struct verify *verify = owner;
+    struct mending mending = {.copy = bytes, .source_last = verify->backup.head.number};
+    (void)event_store_flaws(verify->store, event->number - 1, &mending.flaw);
+    if (mending.flaw.number != event->number) return 0;
+    int rv = event_store_mend(verify->store, &mending, verify->backup.errmsg);
+    if (rv != 0 && rv != ERR_DENIED && rv != ERR_BUSY) return rv;
+    const char *why_not = rv == ERR_BUSY ? "not taken: its text may have been erased since"
+                                         : "not taken: the backup has something else there";
+    tell(verify, "backup", "event %" PRIu64 " %s", event->number, rv == 0 ? "replaced" : why_not);
+    return 0;
+}
+
+/* A bad backup says nothing about the node's files, so every error is ERR_IO. */
+static int mend_from_backup(struct verify *verify, struct errmsg *errmsg)
+{
+    static const struct chat_limits no_limits;
+    struct chat chat;
+    struct progress progress;
+    struct backup_reader *backup = &verify->backup;
+    *backup = (struct backup_reader){.name = backup->name,
+                                     .file = backup->file,
+                                     .errmsg = errmsg,
+                                     .chat = &chat,
+                                     .markers = markers_new(),
+                                     .on_event = on_backup_event,
+                                     .owner = verify};
+    chat_init(&chat, &no_limits);
+    event_store_find_flaws(verify->store);
+    progress_begin(&progress, verify->cli, "backup");
+    int rv = backup_read_head(backup);
+    if (rv == 0) rv = backup_read(backup, &progress);
+    progress_end(&progress);
+    markers_free(backup->markers);
+    chat_close(&chat);
+    backup->chat = NULL;
+    return rv == 0 ? 0 : ERR_IO;
 }
 
 static int rebuild(struct verify *verify, struct event_store_damage *damage, struct errmsg *errmsg)
@@ -143,12 +194,15 @@ static void look_at_history(struct verify *verify)
     struct errmsg errmsg;
     char count[GROUPED_SIZE];
     int rv = open_history(verify, &damage, &errmsg);
+    if (rv == 0 && verify->backup.file != NULL) rv = mend_from_backup(verify, &errmsg);
     if (rv == 0 && verify->must_rebuild) rv = rebuild(verify, &damage, &errmsg);
     if (rv == 0) {
         progress_begin(&progress, verify->cli, "events");
         rv = event_store_verify(verify->store, progress_tell, &progress, &damage, &errmsg);
         progress_end(&progress);
     }
+    verify->placeholders = damage.placeholders;
+    if (verify->store != NULL) (void)event_store_flaws(verify->store, 0, &verify->flaw);
     if (rv != 0) {
         verify->is_derived_bad = damage.is_derived;
         if (damage.number > 0)
@@ -240,7 +294,7 @@ static void look_at_counts(struct verify *verify)
     projections_init(&projections);
     if (verify->must_rebuild)
         rebuild_counts(verify, &projections, path);
-    else
+    else if (verify->placeholders == 0) /* the node may have counted the messages themselves */
         check_counts(verify, &projections, path);
     projections_close(&projections);
 }
@@ -288,7 +342,7 @@ static const char *compare_manifest(struct verify *verify)
     if (manifest->number == 0) return NULL;
     if (event_reader_once(&reader, verify->store, NULL) != 0) return NULL;
     int rv = event_reader_get(reader, manifest->number, &event, NULL);
-    bool is_same = rv == 0 && memcmp(&event.digest, &manifest->digest, sizeof event.digest) == 0;
+    bool is_same = rv == 0 && digests_agree(&event.digest, &manifest->digest);
     event_reader_close(reader);
     return is_same ? NULL : "the history is another one than that of the raft snapshot";
 }
@@ -328,6 +382,14 @@ static void tell_what_to_do(struct verify *verify)
 {
     char words[REJOIN_WORDS_MAX];
     bool only_derived = verify->is_derived_bad && !verify->is_bad[PART_RAFT];
+    if (verify->flaw.number != 0 && !verify->is_derived_bad && !verify->is_bad[PART_RAFT]) {
+        fprintf(verify->cli->err,
+                "Event %" PRIu64 " is unreadable. A running node fetches it from another node, "
+                "and can go on without it if it is a message. To take it from a backup: livetea "
+                "verify --data-dir %s --backup FILE\n",
+                verify->flaw.number, verify->dir.path);
+        return;
+    }
     if (only_derived) {
         fprintf(verify->cli->err,
                 "The events are sound. Only tables that follow from them are damaged. Make these "
@@ -359,7 +421,8 @@ static int look(struct verify *verify)
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_whether_they_fit(verify);
     if (!verify->is_bad[PART_HISTORY] && !verify->has_failed) look_at_files(verify);
     event_store_close(verify->store);
-    if (verify->is_bad[PART_RAFT] || verify->is_bad[PART_HISTORY]) {
+    if (verify->is_bad[PART_RAFT] || verify->is_bad[PART_HISTORY] ||
+        (verify->flaw.number != 0 && !verify->has_failed)) {
         tell_what_to_do(verify);
         return DATA_NOT_USABLE;
     }
@@ -386,7 +449,12 @@ static int run_verify(const struct args *args)
     int rv = data_open(&verify.dir, options.data_dir, &errmsg);
     if (rv != 0) return data_failed(args, rv, &errmsg);
     data_files_init(&verify.files, &options);
-    code = cli_finish(args->cli, look(&verify));
+    options.file = options.backup;
+    if (options.file != NULL) verify.backup.file = data_open_input(&options, &verify.backup.name);
+    verify.must_rebuild |= options.file != NULL;
+    bool lacks_input = options.file != NULL && verify.backup.file == NULL;
+    code = lacks_input ? CLI_REJECTED : cli_finish(args->cli, look(&verify));
+    if (verify.backup.file != NULL && verify.backup.file != stdin) fclose(verify.backup.file);
     data_files_close(&verify.files);
     data_dir_close(&verify.dir);
     return code;
@@ -394,7 +462,7 @@ static int run_verify(const struct args *args)
 
 const struct cli_command verify_command = {
     .name = "verify",
-    .arguments = "[--data-dir DIR] [--rebuild] [--files DIR] [--without-files]",
+    .arguments = "[--data-dir DIR] [--rebuild] [--backup FILE] [--files DIR] [--without-files]",
     .summary = "checks all files of a stopped node",
     .help =
         "Checks all events, the tables that follow from them, and the raft log with its metadata\n"

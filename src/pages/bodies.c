@@ -129,6 +129,8 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
     if (!changes_read(&changes, event->changes)) changes = (struct changes){.is_removed = true};
     if (changes.is_removed || event->is_erased) {
         markup_add(out, "<i class=\"gone\">This message was removed.</i>");
+    } else if (event->is_unreadable && !changes.is_edited) {
+        markup_add(out, "<i class=\"gone\">This message is unreadable.</i>");
     } else {
         thread_marks_add_above(out, event, &changes, bodies);
         additions_add_quote(out, event, bodies);
@@ -150,6 +152,7 @@ static struct shared *make(const struct bodies *bodies, const struct event *even
 
 bool bodies_begins_run(const struct bodies *bodies, const struct event *event)
 {
+    if (event->is_unreadable) return true;
     if (event->run == 0 || bot_marks_is_bot(bodies_accounts(bodies), event)) return true;
     /* A panel makes its own runs. */
     return bodies != NULL && bodies->shown_in == IN_ROOM && bodies->follows_same_name != NULL &&

@@ -29,8 +29,8 @@ static int event_of_row(const struct event_store *store, MDB_txn *txn, const MDB
 
 /* ---- rooms ---- */
 
-static int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
-                    struct chat_room *room)
+int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
+             struct chat_room *room)
 {
     if (name.len == 0 || name.len > ROOM_MAX) return ERR_NOT_FOUND;
     MDB_val key = val_of(name.at, name.len);
@@ -38,6 +38,17 @@ static int room_get(const struct event_store *store, MDB_txn *txn, struct slice 
     int rv = mdb_get(txn, store->rooms, &key, &data);
     if (rv != 0) return code_of(rv);
     return room_decode(room, name, slice_of_val(&data));
+}
+
+uint64_t stream_row_read(const struct event_store *store, MDB_txn *txn, struct slice room,
+                         uint64_t seq, struct changes *changes)
+{
+    char at[STREAM_KEY_MAX];
+    MDB_val key = val_of(at, stream_key(at, room, seq));
+    MDB_val data;
+    uint64_t number = 0;
+    if (mdb_get(txn, store->streams, &key, &data) != 0 || number_of(&data, &number) != 0) return 0;
+    return changes_read(changes, slice_skip(slice_of_val(&data), 8)) ? number : 0;
 }
 
 /* ---- reading ---- */
@@ -161,9 +172,10 @@ static int read_from(struct event_reader *reader, uint64_t number, size_t limit,
     rv = mdb_cursor_get(cursor, &key, &data, MDB_SET_RANGE);
     for (; rv == 0 && limit > 0; limit--, number++) {
         struct event event;
-        if (event_decode(&event, slice_of_val(&data), NULL) != 0 || event.number != number) {
+        int code = event_of_value(reader->store, reader->txn, number, slice_of_val(&data), &event);
+        if (code != 0) {
             mdb_cursor_close(cursor);
-            return ERR_DATA;
+            return code;
         }
         bool is_hidden =
             number < deletions.last_cut && !event.is_erased && event_reader_hides(reader, &event);
@@ -188,7 +200,13 @@ static int read_rows(struct event_reader *reader, size_t number, MDB_cursor_op s
     int rv = mdb_cursor_open(reader->txn, reader->store->events, &cursor);
     if (rv != 0) return code_of(rv);
     rv = mdb_cursor_get(cursor, &key, &data, MDB_SET);
-    while (rv == 0 && on_row(owner, number, slice_of_val(&data))) {
+    while (rv == 0) {
+        if (step == MDB_NEXT && reader->store->may_heal && !event_is_intact(slice_of_val(&data))) {
+            struct event event;
+            mdb_cursor_close(cursor);
+            return event_of_value(reader->store, reader->txn, number, slice_of_val(&data), &event);
+        }
+        if (!on_row(owner, number, slice_of_val(&data))) break;
         number = step == MDB_NEXT ? number + 1 : number - 1;
         rv = mdb_cursor_get(cursor, &key, &data, step);
     }
@@ -283,19 +301,6 @@ static int read_room_before(struct event_reader *reader, struct slice room, uint
     return code;
 }
 
-/* Finds the number of a room's event by its seq. */
-static int stream_number(struct event_reader *reader, struct slice room, uint64_t seq,
-                         uint64_t *number)
-{
-    char at[STREAM_KEY_MAX];
-    MDB_val key = val_of(at, stream_key(at, room, seq));
-    MDB_val data;
-    int rv = mdb_get(reader->txn, reader->store->streams, &key, &data);
-    if (rv == MDB_NOTFOUND) return ERR_DATA; /* there are no gaps */
-    if (rv != 0) return code_of(rv);
-    return number_of(&data, number);
-}
-
 /* Finds the first seq of the room whose number is above `after`, or last_seq + 1 if there is none.
  * It is a binary search, because numbers rise with seqs. */
 static int first_seq_after(struct event_reader *reader, struct slice room, uint64_t after,
@@ -305,9 +310,9 @@ static int first_seq_after(struct event_reader *reader, struct slice room, uint6
     uint64_t high = last_seq + 1;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        uint64_t number = 0;
-        int rv = stream_number(reader, room, middle, &number);
-        if (rv != 0) return rv;
+        struct changes changes;
+        uint64_t number = stream_row_read(reader->store, reader->txn, room, middle, &changes);
+        if (number == 0) return ERR_DATA; /* there are no gaps */
         if (number > after)
             high = middle;
         else
@@ -385,7 +390,7 @@ static int read_rooms(struct event_reader *reader, room_fn on_room, void *owner)
 
 /* ---- reporting damage ---- */
 
-/* Reports damage to the store's owner, who ends the process, before the reader gets the error. */
+/* Reports damage to the store's owner before the reader gets the error. */
 static int report(const struct event_reader *reader, int rv, const char *what)
 {
     const struct event_store *store = reader->store;
@@ -468,6 +473,29 @@ int event_reader_settings(struct event_reader *reader, uint64_t *number, struct 
     if (rv == 0 && *number != 0) rv = event_reader_get(reader, *number, &event, NULL);
     *text = slice_skip(event.body, slice_find(event.body, ' ') + 1);
     return rv;
+}
+
+int event_reader_placeholder(struct event_reader *reader, uint64_t number, struct shared **bytes)
+{
+    int rv = placeholder_make(reader->store, reader->txn, number, bytes);
+    char what[64];
+    snprintf(what, sizeof what, "event %" PRIu64 " cannot be read", number);
+    return report(reader, rv == 0 ? 0 : ERR_DATA, what);
+}
+
+void event_reader_check(struct event_reader *reader, uint64_t number)
+{
+    struct event event;
+    struct changes changes;
+    struct chat_room room;
+    uint64_t found = 0;
+    if (event_reader_get(reader, number, &event, NULL) != 0) return;
+    bool is_sound = find_command(reader, &event.id, &found) == 0;
+    if (is_sound && is_message(&event))
+        is_sound = stream_row_read(reader->store, reader->txn, event.room, event.seq, &changes) ==
+                       number &&
+                   room_get(reader->store, reader->txn, event.room, &room) == 0;
+    (void)report(reader, is_sound ? 0 : ERR_DATA, "the rows of an event are wrong");
 }
 
 bool event_reader_hides(struct event_reader *reader, const struct event *event)

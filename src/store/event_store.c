@@ -147,10 +147,8 @@ int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, st
     MDB_val data;
     int rv = mdb_get(txn, store->events, &key, &data);
     if (rv != 0) return code_of(rv);
-    if (event_decode(event, slice_of_val(&data), NULL) != 0) return ERR_DATA;
-    if (event->number != number) return ERR_DATA;
     if (bytes != NULL) *bytes = slice_of_val(&data);
-    return 0;
+    return event_of_value(store, txn, number, slice_of_val(&data), event);
 }
 
 /* ---- opening ---- */
@@ -205,6 +203,7 @@ static int check_last(const struct event_store *store, MDB_txn *txn, struct errm
 
     struct event last;
     rv = event_get(store, txn, store->marks.number, &last, NULL);
+    if (rv == ERR_UNREADABLE) return 0;
     if (rv != 0) return damaged(errmsg, "the last event cannot be read");
     if (memcmp(&last.digest, &store->marks.digest, sizeof last.digest) != 0)
         return damaged(errmsg, "the last event has another digest than the marks");
@@ -237,6 +236,19 @@ static int read_tables(struct event_store *store, MDB_txn *txn, struct errmsg *e
     return store->is_unchecked ? 0 : check_last(store, txn, errmsg);
 }
 
+struct opening {
+    struct event_store *store;
+    MDB_txn *txn;
+    struct errmsg *errmsg;
+    int rv;
+};
+
+static void try_tables(void *owner)
+{
+    struct opening *opening = owner;
+    opening->rv = read_tables(opening->store, opening->txn, opening->errmsg);
+}
+
 static int open_or_make(struct event_store *store, struct errmsg *errmsg)
 {
     MDB_txn *txn = NULL;
@@ -249,7 +261,9 @@ static int open_or_make(struct event_store *store, struct errmsg *errmsg)
         mdb_txn_abort(txn);
         return fail(errmsg, rv, "read the tables");
     }
-    rv = read_tables(store, txn, errmsg);
+    struct opening opening = {.store = store, .txn = txn, .errmsg = errmsg};
+    const char *fault = fault_catch(try_tables, &opening);
+    rv = fault == NULL ? opening.rv : damaged(errmsg, fault);
     if (rv != 0) {
         mdb_txn_abort(txn);
         return rv;
@@ -296,7 +310,9 @@ static int open_env(struct event_store *store, const struct event_store_options 
     if (store->read_only) flags |= MDB_RDONLY;
     rv = mdb_env_open(store->env, options->dir, flags, 0600);
     if (rv != 0 || options->on_damage == NULL) return rv;
-    fault_watch(store->env, store->dir, options->on_damage, options->damage_owner);
+    fault_watch(store->env, store->dir,
+                options->on_fault != NULL ? options->on_fault : options->on_damage,
+                options->damage_owner);
     return !store->copies_on_write || fault_free_lock_file() ? 0 : EIO;
 }
 
@@ -317,6 +333,9 @@ int event_store_open(struct event_store **out, const struct event_store_options 
     snprintf(store->dir, sizeof store->dir, "%s", options->dir);
     store->read_only = options->read_only;
     store->is_unchecked = options->is_unchecked;
+    store->may_heal = options->may_heal;
+    store->flaws = mem_new(sizeof *store->flaws);
+    pthread_mutex_init(&store->flaws->mutex, NULL);
     rv = open_env(store, options);
     if (rv != 0) {
         errmsg_set(errmsg, "event store %s: %s", options->dir, mdb_strerror(rv));
@@ -338,8 +357,7 @@ int event_store_open(struct event_store **out, const struct event_store_options 
 
 fail:
     if (options->on_damage != NULL) fault_forget();
-    if (store->env != NULL) mdb_env_close(store->env);
-    mem_free(store);
+    event_store_close(store);
     return rv;
 }
 
@@ -347,7 +365,9 @@ void event_store_close(struct event_store *store)
 {
     if (store == NULL) return;
     if (store->on_damage != NULL) fault_forget();
-    mdb_env_close(store->env);
+    if (store->env != NULL) mdb_env_close(store->env);
+    pthread_mutex_destroy(&store->flaws->mutex);
+    mem_free(store->flaws);
     mem_free(store);
 }
 
@@ -390,8 +410,9 @@ static int check_known(const struct event_store *store, MDB_txn *txn, const stru
 {
     struct event known;
     int rv = event_get(store, txn, event->number, &known, NULL);
+    if (rv == ERR_UNREADABLE) return fail(errmsg, FLAW_MET, "append");
     if (rv != 0) return damaged(errmsg, "an event cannot be read");
-    if (memcmp(&known.digest, &event->digest, sizeof known.digest) == 0) return 0;
+    if (digests_agree(&known.digest, &event->digest)) return 0;
     return errmsg_fail(errmsg, ERR_DATA, "event %" PRIu64 " differs from the one that is stored",
                        event->number);
 }
@@ -462,6 +483,7 @@ static int append_all(struct appending *appending, const struct event_append *ap
     if (rv == MDB_KEYEXIST)
         return errmsg_fail(errmsg, ERR_DATA,
                            "event %" PRIu64 " has the command id of an earlier one", twice);
+    if (rv == MDB_NOTFOUND) return damaged(errmsg, "a row is missing");
     if (appending->rows.last_erasure != 0) appending->marks.removed = appending->rows.last_erasure;
     return rv == 0 ? 0 : fail_write(appending->store, errmsg, rv, "append to the tables");
 }

@@ -56,11 +56,13 @@ struct event_store_options {
      * then needs no lock.mdb. */
     bool is_offline;
     /* For a node, which must not serve or spread damaged data. Called on the thread that finds
-     * damage, also when LMDB crashes on it. Must not return. event_store_open itself returns an
-     * error instead. NULL = readers only return ERR_DATA. A process can have one store with this
-     * function. */
+     * damage. If it returns, the caller gets ERR_DATA. event_store_open only returns that error. */
     void (*on_damage)(void *owner, const char *what);
+    /* Called instead if LMDB crashes on the damage (fault.h). Must not return. NULL = on_damage. A
+     * process can have one store with these functions. */
+    void (*on_fault)(void *owner, const char *what);
     void *damage_owner;
+    bool may_heal;     /* single damaged events are flaws (mend.h), and do not count as damage */
     bool is_unchecked; /* opens it also if the last event is damaged, for event_store_verify */
 };
 
@@ -92,6 +94,7 @@ struct event_append {
  *   ERR_DATA   the events do not continue the history, because a number, seq, time or digest is
  *              wrong; nothing was written
  *
+ * Returns ERR_UNREADABLE, and writes nothing, if an event changes one that must be mended first.
  * Skips events that are stored already. If one differs from the stored one, that is ERR_DATA, too.
  * Marks never go back. */
 int event_store_append(struct event_store *store, const struct event_append *append,
@@ -106,8 +109,9 @@ bool event_store_mark_log(const struct event_store *store, uint64_t raft_durable
 int event_store_rebind(struct event_store *store, const uint8_t cluster[16], struct errmsg *errmsg);
 
 struct event_store_damage {
-    uint64_t number; /* of the first damaged event; 0 = no single event is damaged */
-    bool is_derived; /* event_store_rebuild can repair it */
+    uint64_t number;       /* of the first damaged event; 0 = no single event is damaged */
+    bool is_derived;       /* event_store_rebuild can repair it */
+    uint64_t placeholders; /* in a sound store, including erased ones (mend.h) */
 };
 
 typedef void (*event_store_progress_fn)(void *owner, uint64_t number, uint64_t of);
@@ -124,6 +128,10 @@ bool event_store_must_rebuild(const struct event_store *store);
  * for the first damage. Its memory use depends on the number of rooms, not of events. */
 int event_store_verify(struct event_store *store, event_store_progress_fn on_progress, void *owner,
                        struct event_store_damage *damage, struct errmsg *errmsg);
+
+/* Rebuilds the derived tables if only their rows are damaged. Returns ERR_DATA if anything else is,
+ * or nothing. No other thread may use the store. */
+int event_store_mend_tables(struct event_store *store, struct errmsg *errmsg);
 
 /* The size of the file. */
 uint64_t event_store_disk_bytes(struct event_store *store);
@@ -144,7 +152,8 @@ int event_reader_once(struct event_reader **out, struct event_store *store,
                       struct event_meta *meta);
 
 /* Call these between event_reader_begin and event_reader_end. Slices and bytes that they return are
- * valid until event_reader_end. Returns ERR_DATA if something is damaged. */
+ * valid until event_reader_end. They return ERR_UNREADABLE for a flaw (mend.h), and ERR_DATA for
+ * other damage. */
 
 /* Gets one event; `bytes` is its encoded form. Returns false to get no more. */
 typedef bool (*event_fn)(void *owner, const struct event *event, struct slice bytes);

@@ -7,6 +7,8 @@
  *   create.c        creates the file
  *   verify.c        checks everything
  *   rebuild.c       makes the derived tables again
+ *   mend.c          lists and replaces damaged events
+ *   placeholder.c   makes what stands for a damaged message
  *   rows.c          writes the derived tables
  *   wipe.c          erases texts that are gone, and overwrites what is left of erased ones
  *
@@ -15,12 +17,15 @@
 #pragma once
 #include <assert.h>
 #include <errno.h>
+#include <pthread.h>
 
 #include <lmdb.h>
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
+#include "chat/changes.h"
 #include "chat/room.h"
+#include "store/mend.h"
 #include "store/read_all.h"
 
 enum {
@@ -34,12 +39,22 @@ enum {
 static_assert(sizeof(size_t) == sizeof(uint64_t), "MDB_INTEGERKEY needs a size_t");
 static_assert(STREAM_KEY_MAX <= 511, "LMDB's longest key");
 
+enum { FLAW_MET = MDB_KEYEXIST - 1 }; /* ERR_UNREADABLE among LMDB's codes */
+
+struct flaws {
+    pthread_mutex_t mutex;
+    size_t count;
+    struct flaw all[FLAWS_MAX];
+};
+
 struct event_store {
     MDB_env *env;
     char dir[512];
     MDB_dbi events, streams, commands, rooms, meta;
     struct event_meta marks; /* those of the last commit */
-    bool read_only, is_unchecked;
+    bool read_only, is_unchecked, may_heal;
+    struct flaws *flaws;
+    uint64_t patrolled;   /* the last event that event_store_patrol has checked */
     uint64_t map_spare;   /* bytes that a growing map has free for a transaction; 0 = fixed size */
     bool is_map_full;     /* the last write transaction failed for this reason */
     bool copies_on_write; /* btrfs: overwriting needs free space, too */
@@ -89,6 +104,7 @@ static inline int code_of(int rv)
     case ENOSPC:
     case EDQUOT: return ERR_FULL;
     case MDB_NOTFOUND: return ERR_NOT_FOUND;
+    case FLAW_MET: return ERR_UNREADABLE;
     case MDB_READERS_FULL: return ERR_BUSY;
     case MDB_CORRUPTED:
     case MDB_PAGE_NOTFOUND:
@@ -105,6 +121,7 @@ static inline int fail(struct errmsg *errmsg, int rv, const char *what)
 {
     const char *why = mdb_strerror(rv);
     if (rv == EIO) why = "the disk failed (Input/output error)";
+    if (rv == FLAW_MET) why = "an event is damaged";
     if (rv == MDB_PANIC) why = "the disk was full or failed in an earlier commit: restart";
     errmsg_set(errmsg, "event store: %s: %s", what, why);
     return code_of(rv);
@@ -141,7 +158,27 @@ int marks_read(const struct event_store *store, MDB_txn *txn, struct event_meta 
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
               struct slice *bytes);
 
+/* In mend.c. Decodes a value of `events`, and lists a flaw. Returns 0 or an ERR_ code. */
+int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t number,
+                   struct slice value, struct event *event);
+/* In placeholder.c. Returns 0, ERR_DATA, or ERR_UNREADABLE if the event is not a message. */
+int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
+                     struct shared **bytes);
+/* In event_reader.c. The same with a reader. */
+int event_reader_placeholder(struct event_reader *reader, uint64_t number, struct shared **bytes);
+/* Reads an event and its rows, only to find damage. */
+void event_reader_check(struct event_reader *reader, uint64_t number);
+
 /* ---- rows ---- */
+
+/* In event_reader.c. Returns 0 or an ERR_ code. */
+int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
+             struct chat_room *room);
+/* Returns the number of a room's message, or 0 if its row is missing or damaged. */
+uint64_t stream_row_read(const struct event_store *store, MDB_txn *txn, struct slice room,
+                         uint64_t seq, struct changes *changes);
+/* In rebuild.c. Sets the version of the derived tables. Returns LMDB's code. */
+int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version);
 
 static inline int meta_put(const struct event_store *store, MDB_txn *txn, const char *name,
                            const void *value, size_t size)

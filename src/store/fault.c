@@ -2,7 +2,9 @@
 
 #include <inttypes.h>
 #include <link.h>
+#include <setjmp.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -23,6 +25,31 @@ static struct {
     fault_fn on_damage;
     void *owner;
 } watched;
+
+static _Thread_local struct {
+    bool is_set;
+    sigjmp_buf place;
+    const char *what;
+} catcher;
+
+const char *fault_catch(void (*read)(void *owner), void *owner)
+{
+    catcher.is_set = true;
+    catcher.what = NULL;
+    if (sigsetjmp(catcher.place, 1) == 0) read(owner);
+    catcher.is_set = false;
+    return catcher.what;
+}
+
+static void report(const char *what)
+{
+    static atomic_bool is_ending;
+    catcher.what = what;
+    if (catcher.is_set) siglongjmp(catcher.place, 1);
+    while (atomic_exchange(&is_ending, true))
+        pause(); /* another thread ends the process */
+    watched.on_damage(watched.owner, what);
+}
 
 static bool is_in(const struct range *range, uintptr_t place)
 {
@@ -59,7 +86,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
         _exit(1);
     }
     if (watched.on_damage != NULL && (is_in(&watched.data, data) || is_in(&watched.code, code)))
-        watched.on_damage(watched.owner, damage_at(number, data));
+        report(damage_at(number, data));
     /* Another fault: it happens again now, and kills the process. */
     signal(number, SIG_DFL);
 }
@@ -68,7 +95,7 @@ static void on_assert(MDB_env *env, const char *what)
 {
     (void)env;
     (void)what; /* names a line of LMDB's source */
-    if (watched.on_damage != NULL) watched.on_damage(watched.owner, "a page of it makes no sense");
+    if (watched.on_damage != NULL) report("a page of it makes no sense");
 }
 
 /* Finds the address of LMDB's code, if it is a shared library. */

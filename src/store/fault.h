@@ -18,6 +18,9 @@ typedef void (*fault_fn)(void *owner, const char *what);
 /* Starts handling faults of this environment, which is open in `dir`. on_damage must not return;
  * it runs on the thread that faulted. */
 void fault_watch(MDB_env *env, const char *dir, fault_fn on_damage, void *owner);
+/* Calls `read`, which may only read in an open transaction. Returns NULL, or the damage if a fault
+ * has ended the call. on_damage is not called then. */
+const char *fault_catch(void (*read)(void *owner), void *owner);
 /* Before the environment is closed. */
 void fault_forget(void);
 

@@ -70,7 +70,8 @@ static void try_text(struct scan *scan, struct slice bytes)
 {
     struct event event, message;
     if (!search_has_words(scan->finding->search, event_peek_body(bytes), &scan->scratch)) return;
-    if (event_decode(&event, bytes, NULL) != 0) scan->rv = ERR_DATA;
+    if (event_decode(&event, bytes, NULL) != 0) /* the reader reports the damage */
+        scan->rv = event_reader_get(scan->reader, scan->next, &event, NULL);
     if (scan->rv == 0 && shows(scan->reader, &event, &message, &bytes))
         report(scan, &message, bytes);
 }

@@ -58,6 +58,7 @@ static int restore_last_messages(struct event_reader *reader, struct chat *chat)
         struct event event = {.number = 0};
         struct slice bytes = {NULL, 0};
         int rv = event_reader_message(reader, room->last_number, &event, &bytes);
+        if (rv == ERR_UNREADABLE) continue; /* the room is listed without a preview */
         if (rv != 0) return rv == ERR_NOT_FOUND ? ERR_DATA : rv;
         if (!slice_equal(event.room, chat_room_name(room)) || event.seq != room->seq)
             return ERR_DATA;
@@ -84,6 +85,16 @@ static int restore_window(struct event_reader *reader, struct chat *chat, uint64
     size_t events_max = chat->window.events_max;
     uint64_t first = number > events_max ? number - events_max + 1 : 1;
     int rv = event_reader_from(reader, first, events_max, restore_event, chat);
+    while (rv == ERR_UNREADABLE) { /* a placeholder has all that the chat needs of a message */
+        uint64_t flawed = chat->window.last < first ? first : chat->window.last + 1;
+        struct shared *bytes = NULL;
+        struct event event;
+        rv = event_reader_placeholder(reader, flawed, &bytes);
+        if (rv == 0 && event_decode(&event, shared_slice(bytes), NULL) != 0) rv = ERR_DATA;
+        if (rv == 0) chat_restore_event(chat, &event);
+        if (rv == 0) rv = event_reader_from(reader, flawed + 1, events_max, restore_event, chat);
+        shared_unref(bytes);
+    }
     if (rv == 0 && number > 0 && chat->window.last != number) rv = ERR_DATA;
     return rv;
 }
@@ -116,6 +127,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     event_reader_close(reader);
     if (rv == 0) rv = restore_accounts(store, chat);
     if (rv == 0) chat_update_catalog(chat);
+    if (rv == ERR_UNREADABLE) rv = ERR_DATA; /* the node cannot start without that event */
     if (rv != 0) errmsg_set(errmsg, "event store: cannot load the chat: %s", err_words(rv));
     return rv;
 }

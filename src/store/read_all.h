@@ -29,7 +29,7 @@ int event_reader_back(struct event_reader *reader, uint64_t before,
                       bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
                       void *owner);
 
-/* The same from `number` on, oldest first. */
+/* The same from `number` on, oldest first. This one stops at a flaw (mend.h). */
 int event_reader_rows(struct event_reader *reader, uint64_t number,
                       bool (*on_row)(void *owner, uint64_t number, struct slice bytes),
                       void *owner);

@@ -4,6 +4,7 @@
  */
 
 #include "store/event_store_internal.h"
+#include "store/lmdb_file.h"
 #include "store/rows.h"
 
 enum { REBUILD_EVENTS = 256 * 1024, REBUILD_BYTES = 64 * REBUILD_EVENTS };
@@ -19,7 +20,7 @@ static int derived_get(const struct event_store *store, MDB_txn *txn, uint32_t *
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
-static int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version)
+int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version)
 {
     char value[4];
     little_store(value, version, sizeof value);
@@ -151,7 +152,9 @@ static int check_events(struct event_store *store, struct event_store_damage *da
 int event_store_rebuild(struct event_store *store, event_store_progress_fn on_progress, void *owner,
                         struct event_store_damage *damage, struct errmsg *errmsg)
 {
-    int rv = check_events(store, damage, errmsg);
+    *damage = (struct event_store_damage){.number = 0};
+    int rv = store->may_heal ? event_store_salvage(store, errmsg) : 0;
+    if (rv == 0) rv = check_events(store, damage, errmsg);
     if (rv == 0) rv = empty_tables(store, errmsg);
     uint64_t next = 1;
     do {
@@ -159,4 +162,14 @@ int event_store_rebuild(struct event_store *store, event_store_progress_fn on_pr
         if (rv == 0 && on_progress != NULL) on_progress(owner, next - 1, store->marks.number);
     } while (rv == 0 && next <= store->marks.number);
     return rv;
+}
+
+int event_store_mend_tables(struct event_store *store, struct errmsg *errmsg)
+{
+    struct event_store_damage damage;
+    if (lmdb_file_check(store->dir, NULL, NULL, &damage, errmsg) != 0 ||
+        event_store_verify(store, NULL, NULL, &damage, errmsg) != ERR_DATA || !damage.is_derived)
+        return ERR_DATA;
+    int rv = event_store_rebuild(store, NULL, NULL, &damage, errmsg);
+    return rv == 0 ? event_store_verify(store, NULL, NULL, &damage, errmsg) : rv;
 }

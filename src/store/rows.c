@@ -242,11 +242,9 @@ static int put_commands(struct rows *rows, const struct event_store *store, MDB_
 static int get_event(const struct event_store *store, MDB_txn *txn, size_t number,
                      struct event *event)
 {
-    MDB_val key = val_of(&number, sizeof number);
-    MDB_val data;
-    int rv = mdb_get(txn, store->events, &key, &data);
-    if (rv != 0) return rv;
-    return event_decode(event, slice_of_val(&data), NULL) == 0 ? 0 : MDB_CORRUPTED;
+    int rv = event_get(store, txn, number, event, NULL);
+    if (rv == ERR_UNREADABLE) return FLAW_MET;
+    return rv == 0 ? 0 : MDB_CORRUPTED;
 }
 
 /* Removes the body of an event. */
@@ -348,21 +346,12 @@ static int put_thread_change(const struct event_store *store, MDB_txn *txn,
 static int find_description(const struct event_store *store, MDB_txn *txn,
                             const struct event *later, uint64_t *number)
 {
-    MDB_cursor *cursor = NULL;
-    size_t start = later->number;
-    MDB_val key = val_of(&start, sizeof start);
-    MDB_val data;
-    struct event event = {.kind = EVENT_MESSAGE_SENT};
-    int rv = mdb_cursor_open(txn, store->events, &cursor);
-    if (rv == 0) rv = mdb_cursor_get(cursor, &key, &data, MDB_SET);
-    while (rv == 0 && event.kind != EVENT_ROOM_DESCRIBED) {
-        rv = mdb_cursor_get(cursor, &key, &data, MDB_PREV);
-        if (rv != 0 || !slice_equal(event_peek_room(slice_of_val(&data)), later->room)) continue;
-        if (event_decode(&event, slice_of_val(&data), NULL) != 0) rv = MDB_CORRUPTED;
+    struct event event;
+    for (*number = later->number - 1;; --*number) {
+        int rv = get_event(store, txn, *number, &event);
+        if (rv != 0 || (event.kind == EVENT_ROOM_DESCRIBED && slice_equal(event.room, later->room)))
+            return rv;
     }
-    mdb_cursor_close(cursor);
-    *number = event.number;
-    return rv;
 }
 
 static int erase_replaced(const struct event_store *store, MDB_txn *txn,

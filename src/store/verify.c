@@ -32,9 +32,12 @@ static int check_event(struct event_walk *walk, const MDB_val *key, const MDB_va
         return bad_event(walk->damage, number, errmsg, "its key is invalid");
     memcpy(&found, key->mv_data, sizeof found);
     if (found != number) return bad_event(walk->damage, number, errmsg, "it is missing");
-    if (event_decode(&event, slice_of_val(data), &why) != 0 ||
-        chat_take(walk->chat, &event, &why) != 0)
+    int rv = event_decode(&event, slice_of_val(data), &why);
+    if (rv != 0 || event.is_unreadable) /* lists the flaw */
+        (void)event_of_value(walk->store, walk->txn, number, slice_of_val(data), &event);
+    if (rv != 0 || chat_take(walk->chat, &event, &why) != 0)
         return bad_event(walk->damage, number, errmsg, why.text);
+    walk->damage->placeholders += event.is_unreadable;
     return walk->on_event == NULL ? 0 : walk->on_event(walk->owner, &event, errmsg);
 }
 
@@ -141,7 +144,7 @@ static int check_removed(struct verify *verify, const struct event *event)
         return bad_event(verify->damage, event->about, verify->errmsg,
                          "it was removed, but its text is still there");
     bool is_same = slice_to_bytes(event->body, digest.bytes, sizeof digest.bytes) &&
-                   memcmp(&digest, &removed.digest, sizeof digest) == 0;
+                   digests_agree(&digest, &removed.digest);
     return is_same ? 0
                    : bad_event(verify->damage, event->about, verify->errmsg,
                                "its digest is not the one that it had when it was removed");

@@ -101,11 +101,12 @@ static int erase_some(const struct event_store *store, MDB_txn *txn, size_t *num
     for (int i = 0; i < CUT_READS_AT_ONCE && *bytes < CUT_BYTES_AT_ONCE && *number < end; i++) {
         struct event event;
         struct slice encoded;
-        if (event_get(store, txn, ++*number, &event, &encoded) != 0) return MDB_CORRUPTED;
+        int rv = event_get(store, txn, ++*number, &event, &encoded);
+        if (rv != 0) return rv == ERR_UNREADABLE ? FLAW_MET : MDB_CORRUPTED;
         if (!event_has_content(&event) || !event_is_hidden(store, txn, &event)) continue;
         *bytes += encoded.len + (*number > erased + NEAR_EVENTS || is_change(&event) ? PAGE : 0);
         erased = *number;
-        int rv = event_erase_hidden(store, txn, &event);
+        rv = event_erase_hidden(store, txn, &event);
         if (rv != 0) return rv;
     }
     return 0;

@@ -74,11 +74,11 @@ describe('a node without its history', () => {
     }
   });
 
-  test('P12: never gets a damaged event: the damaged node ends and explains the repair', limit, async () => {
+  test('P12: never gets a damaged event: without healing, the damaged node ends', limit, async () => {
     const [damaged, sound, lacking] = cluster.nodes;
     loseHistory(lacking);
     damage(damaged);
-    damaged.start();
+    damaged.start(['--cluster-heal=false']);
     lacking.start();
     assert.equal(await damaged.end(60_000), 3, damaged.logTail());
     assert.match(damaged.log(), /the history in \S+ is damaged: an event after \d+ cannot be read/);

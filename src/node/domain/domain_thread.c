@@ -300,6 +300,13 @@ static void send_log_mark(const struct domain_thread *domain)
     mailbox_send(domain->store, mem_copy(&msg, sizeof msg));
 }
 
+static void on_mend(void *owner, const struct mending *mending)
+{
+    const struct domain_thread *domain = owner;
+    struct mend_msg msg = {.msg.kind = MSG_MEND, .mending = *mending};
+    mailbox_send(domain->store, mem_copy(&msg, sizeof msg));
+}
+
 static void on_batch(uv_timer_t *timer)
 {
     struct domain_thread *domain = timer->data;
@@ -876,6 +883,10 @@ static void on_msg(void *owner, struct msg *msg)
         break;
     case MSG_MARKER: take_read(domain, (const struct marker_msg *)msg); break;
     case MSG_PRESENCE: take_presence(domain, (struct presence_msg *)msg); return;
+    case MSG_MEND:
+        if (domain->node != NULL) node_mended(domain->node, ((struct mend_msg *)msg)->status);
+        follow_store(domain);
+        break;
     case MSG_HURRY: hurry(domain); break;
     case MSG_DURABLE: take_durable(domain, (struct durable_msg *)msg); return;
     case MSG_PUSH_STATUS: take_push_status(domain, (struct push_status_msg *)msg); return;
@@ -932,6 +943,7 @@ static int start_node(struct domain_thread *domain, struct errmsg *errmsg)
         .handler = {.owner = domain,
                     .on_event = on_event,
                     .on_entry = on_entry,
+                    .on_mend = on_mend,
                     .on_change = on_change,
                     .on_cluster_event = on_cluster_event,
                     .on_fatal = on_fatal,

@@ -174,6 +174,8 @@ static bool has_same_content(const struct event *event, const struct command *co
 
 static bool is_same_message(const struct event *event, const struct command *command)
 {
+    if (event->is_unreadable)
+        return command->kind == event->kind && slice_equal(command->room, event->room);
     struct sender_id other;
     if (event->about != command->about || !slice_equal(event->room, command->room)) return false;
     if (is_message(event) &&

@@ -1,0 +1,125 @@
+#include "cluster/replicate/node_mend.h"
+
+#include <inttypes.h>
+
+#include "base/clock.h"
+#include "cluster/node_state.h"
+
+enum { ROUND_PAUSE_MS = 250, PLACEHOLDER_AFTER_MS = 10 * 1000 };
+
+static void report(struct node *node)
+{
+    struct flaw first;
+    size_t count = event_store_flaws(node->options.store, 0, &first);
+    if (first.has_placeholder)
+        node_healing(node, HEALING_EVENT, HEALING_STUCK,
+                     "Message %" PRIu64 " is unreadable (damaged events: %zu). Remove it, or stop "
+                     "the node and take it from a backup: livetea verify --backup FILE",
+                     first.number, count);
+    else if (count > 0)
+        node_healing(node, HEALING_EVENT, HEALING_REPAIRS,
+                     "Event %" PRIu64 " is damaged. The node looks for a copy on other nodes.",
+                     first.number);
+    else if (node->mender.reported != 0)
+        node_healing(node, HEALING_EVENT, HEALING_DONE,
+                     "Event %" PRIu64 " was damaged. The history is sound again.",
+                     node->mender.reported);
+    node->mender.reported = first.number;
+}
+
+/* Backfill's ids count upwards from the same number. */
+static uint64_t request_id(const struct node *node)
+{
+    return node->before_ids - node->mender.requests;
+}
+
+static void write_event(struct node *node, struct shared *copy)
+{
+    struct mending mending = node->mender.mending;
+    mending.copy = copy;
+    node->mender.is_writing = true;
+    node->mender.has_copy = copy != NULL;
+    node->options.handler.on_mend(node->options.handler.owner, &mending);
+}
+
+/* Returns false if no member is left. */
+static bool ask_next_member(struct node *node)
+{
+    struct mender *mender = &node->mender;
+    uint64_t number = mender->mending.flaw.number;
+    mender->requests++;
+    buf_reset(&node->scratch);
+    backfill_ask_encode(&node->scratch, number, number, BACKFILL_BYTES_MIN);
+    while (mender->asked < node->heartbeats.count) {
+        const struct neighbour *other = &node->heartbeats.neighbours[mender->asked++];
+        if (!neighbour_is_up(other) || rpc_send(node->links, other->id, RPC_EVENTS_ASK,
+                                                request_id(node), buf_slice(&node->scratch)) != 0)
+            continue;
+        mender->peer = other->id;
+        mender->due_ms = clock_ms() + BACKFILL_REPLY_MS;
+        return true;
+    }
+    return false;
+}
+
+static bool has_nobody_a_copy(const struct node *node)
+{
+    return node->mender.lacking >= node->heartbeats.count;
+}
+
+static void turn_to_next_flaw(struct node *node)
+{
+    struct mender *mender = &node->mender;
+    struct flaw *flaw = &mender->mending.flaw;
+    mender->asked = mender->lacking = 0;
+    size_t count = event_store_flaws(node->options.store, flaw->number, flaw);
+    mender->due_ms = flaw->number == 0 && count > 0 ? clock_ms() + ROUND_PAUSE_MS : 0;
+    if (flaw->number == 0 && mender->must_restart) node_restart(node);
+}
+
+void node_mend_tick(struct node *node, uint64_t now_ms)
+{
+    struct mender *mender = &node->mender;
+    const struct flaw *flaw = &mender->mending.flaw;
+    report(node);
+    if (mender->is_writing || now_ms < mender->due_ms || node->phase != NODE_RUNNING) return;
+    mender->peer = 0;
+    if (flaw->number == 0) turn_to_next_flaw(node);
+    if (flaw->number == 0 || ask_next_member(node)) return;
+    /* If there is a placeholder already, the store only looks whether it was erased. */
+    if (flaw->has_placeholder || has_nobody_a_copy(node) ||
+        (now_ms >= flaw->found_ms + PLACEHOLDER_AFTER_MS && !flaw->needs_copy))
+        write_event(node, NULL);
+    else
+        turn_to_next_flaw(node);
+}
+
+bool node_mend_heard(struct node *node, const struct rpc_frame *frame)
+{
+    struct mender *mender = &node->mender;
+    struct backfill_head head;
+    struct slice events;
+    if (frame->peer != mender->peer || frame->id != request_id(node) ||
+        backfill_head_decode(&head, frame->body, &events) != 0)
+        return false;
+    mender->peer = mender->due_ms = 0;
+    mender->lacking += head.status == BACKFILL_DAMAGED;
+    mender->mending.source_last = head.last;
+    if (head.count > 0) write_event(node, shared_copy(backfill_event_take(&events)));
+    return true;
+}
+
+void node_mended(struct node *node, int status)
+{
+    struct mender *mender = &node->mender;
+    mender->is_writing = false;
+    mender->lacking += status == ERR_DENIED;
+    if (node->phase != NODE_RUNNING || status == ERR_DENIED || status == ERR_BUSY) return;
+    if (status == ERR_UNREADABLE && has_nobody_a_copy(node))
+        node_fatal(node, 3,
+                   "event %" PRIu64 " of the history in %s is damaged, and no other node has a "
+                   "copy. Take it from a backup: livetea verify --backup FILE",
+                   mender->mending.flaw.number, node->options.dir->path);
+    mender->must_restart |= status == 0 && mender->has_copy && mender->mending.flaw.has_placeholder;
+    turn_to_next_flaw(node);
+}

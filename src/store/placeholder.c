@@ -1,0 +1,124 @@
+/* Makes the placeholder for a damaged message (mend.h). Any of the damaged bytes may be wrong, so
+ * all that it says comes from the derived tables and from other events. It leaves its room in the
+ * same state as the message did, so that the later events still continue the history.
+ */
+#include "chat/changes.h"
+#include "chat/ts.h"
+#include "store/event_store_internal.h"
+
+/* Finds the key of the row that points to the event. Reads the whole table if there is none. */
+static bool find_key(MDB_txn *txn, MDB_dbi table, uint64_t number, MDB_val *key)
+{
+    MDB_cursor *cursor = NULL;
+    MDB_val data;
+    uint64_t found = 0;
+    int rv = mdb_cursor_open(txn, table, &cursor);
+    while (rv == 0 && found != number && (rv = mdb_cursor_get(cursor, key, &data, MDB_NEXT)) == 0)
+        rv = number_of(&data, &found);
+    mdb_cursor_close(cursor);
+    return rv == 0;
+}
+
+/* A reply is listed at its thread's first message, until a removal names that thread. */
+static void find_thread(const struct event_store *store, MDB_txn *txn, struct event *message,
+                        bool is_removed)
+{
+    struct changes changes;
+    struct event later;
+    for (uint64_t at = message->number + 1; is_removed && at <= store->marks.number; at++) {
+        if (event_get(store, txn, at, &later, NULL) != 0 || later.kind != EVENT_MESSAGE_REMOVED ||
+            later.about != message->number)
+            continue;
+        message->thread = later.thread;
+        return;
+    }
+    for (uint64_t seq = message->seq - 1; seq > 0 && message->thread == 0; seq--) {
+        uint64_t first = stream_row_read(store, txn, message->room, seq, &changes);
+        if (first == 0) continue;
+        uint32_t place = changes_replies_before(&changes, message->number);
+        if (place == changes_replies_before(&changes, message->number + 1)) continue;
+        message->thread = first;
+        message->sender_id = changes_reply(&changes, place).sender_id;
+    }
+}
+
+static bool get_message(const struct event_store *store, MDB_txn *txn, struct slice room,
+                        uint64_t seq, struct event *message)
+{
+    struct changes changes;
+    uint64_t number = stream_row_read(store, txn, room, seq, &changes);
+    return event_get(store, txn, number, message, NULL) == 0;
+}
+
+/* Finds the state that the message has left its room in. The time is 0 if that is unknown. */
+static struct chat_room room_after(const struct event_store *store, MDB_txn *txn,
+                                   const struct event *message)
+{
+    struct chat_room room;
+    struct event next;
+    if (room_get(store, txn, message->room, &room) == 0 && room.seq == message->seq) return room;
+    if (!get_message(store, txn, message->room, message->seq + 1, &next))
+        return (struct chat_room){.last_sender_id = sender_id_unknown()};
+    return (struct chat_room){.last_at_ms = next.previous_at_ms,
+                              .last_sender_id = next.run > 0 ? next.sender_id : message->sender_id,
+                              .run = next.run > 0 ? next.run - 1 : RUN_MAX - 1};
+}
+
+/* Sets the times, the version and the heading. */
+static void place(const struct event_store *store, MDB_txn *txn, struct event *message,
+                  const struct changes *changes)
+{
+    struct event before = {.number = 0}, other;
+    for (uint64_t number = message->number - 1; number > 0 && before.number == 0; number--)
+        if (event_get(store, txn, number, &other, NULL) == 0) before = other;
+    if (before.number == 0 && event_get(store, txn, message->number + 1, &other, NULL) == 0)
+        before.version = other.version;
+    if (get_message(store, txn, message->room, message->seq - 1, &other))
+        message->previous_at_ms = is_only_in_thread(&other) ? other.previous_at_ms : other.at_ms;
+
+    struct chat_room room = room_after(store, txn, message);
+    bool has_time = !changes->is_only_in_thread && room.last_at_ms >= before.at_ms;
+    message->at_ms = has_time ? room.last_at_ms : before.at_ms;
+    message->is_broadcast = has_time && message->thread != 0;
+    message->sender_id = room.last_sender_id;
+    message->run = room.run;
+    if (message->number == store->marks.number) {
+        message->at_ms = store->marks.at_ms;
+        message->digest = store->marks.digest;
+    }
+    if (message->thread != 0) message->version = FORMAT_NAMED_VERSION;
+    if (before.version > FORMAT_NAMED_VERSION) message->version = before.version;
+    message->salt.is_set = message->version != 0;
+    ts_assign(message, ts_after(&before));
+}
+
+int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
+                     struct shared **bytes)
+{
+    MDB_val key, id;
+    struct changes changes;
+    struct event edit;
+    if (!find_key(txn, store->streams, number, &key)) return ERR_UNREADABLE;
+    if (key.mv_size <= 1 + 8 || key.mv_size > STREAM_KEY_MAX) return ERR_DATA;
+    struct event message = {.kind = EVENT_MESSAGE_SENT,
+                            .is_unreadable = true,
+                            .number = number,
+                            .room = slice_make(key.mv_data, key.mv_size - 1 - 8),
+                            .seq = stream_key_seq(&key),
+                            .sender = slice_of("Unknown"),
+                            .sender_id = sender_id_unknown(),
+                            .body = slice_of("This message is unreadable."),
+                            .digest = digest_unknown()};
+    if (!find_key(txn, store->commands, number, &id) || id.mv_size != sizeof message.id ||
+        message.seq == 0 || message.seq > number ||
+        stream_row_read(store, txn, message.room, message.seq, &changes) != number)
+        return ERR_DATA;
+    memcpy(&message.id, id.mv_data, sizeof message.id);
+    if (changes.edits_count > 0 &&
+        event_get(store, txn, changes_edit(&changes, 0), &edit, NULL) == 0)
+        message.sender_id = edit.sender_id;
+    find_thread(store, txn, &message, changes.is_removed);
+    place(store, txn, &message, &changes);
+    *bytes = changes.is_removed ? event_erase(&message) : event_encode(&message);
+    return 0;
+}

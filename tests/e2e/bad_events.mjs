@@ -1,0 +1,209 @@
+// Bad bits in the event store: a peer or a backup supplies the event, or a message is unreadable.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { Cluster, run } from '../lib/cluster.mjs';
+import { request } from '../lib/http.mjs';
+import { onlyInAll } from '../lib/scope.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+/** @typedef {import('../lib/cluster.mjs').Node} Node */
+
+const limit = { timeout: deadline(120_000) };
+const unreadable = 'This message is unreadable.';
+const words = ['first-word', 'second-word', 'third-word', 'fourth-word'];
+
+/** @param {Node} node */
+const fileOf = node => path.join(node.dataDir, 'history/data.mdb');
+
+/**
+ * Flips a bit after the start of each occurrence of a text, also under a running node.
+ * @param {Node} node
+ * @param {string} text
+ */
+function flip(node, text, offset = 0) {
+  const bytes = fs.readFileSync(fileOf(node));
+  const fd = fs.openSync(fileOf(node), 'r+');
+  assert.ok(bytes.includes(text), `${node.name} has ${text}`);
+  for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
+    fs.writeSync(fd, Buffer.of(bytes[at + offset] ^ 1), 0, 1, at + offset);
+  fs.closeSync(fd);
+}
+
+/**
+ * Starts a cluster that has stored the words, each from a sender of the same name in capitals.
+ * @param {import('node:test').TestContext} t
+ * @param {number} nodes
+ */
+async function begin(t, nodes) {
+  const options = ['--store-keep-log', '64', '--chat-rate', '0'];
+  const cluster = await Cluster.start({ nodes, options, env: { TEA_TEST_WIPE_AFTER_MS: '100' } });
+  t.after(() => cluster.down());
+  const numbers = [];
+  const [node] = cluster.nodes;
+  for (const word of words)
+    numbers.push((await node.post('tea', word, { sender: word.toUpperCase() })).number);
+  for (const one of cluster.nodes) await one.events({ upTo: numbers.at(-1) });
+  return { cluster, node, numbers, backup: path.join(cluster.dir, 'backup') };
+}
+
+/**
+ * @param {Node} node
+ * @param {string} step
+ */
+const reaches = (node, step) =>
+  until(`${node.name} reports ${step}`, async () => {
+    const { healing = [] } = await node.member(node.name);
+    return healing.some(one => one.cause === 'event' && one.step === step);
+  }, 30_000);
+
+/** @param {Node} node */
+const texts = async node =>
+  (await node.events()).filter(one => one.room === 'tea' && !one.type).map(one => one.text);
+
+/** @param {Promise<{code: number, out: string, err: string}>} command */
+async function ends(command, wanted = 0) {
+  const { code, out, err } = await command;
+  assert.equal(code, wanted, out + err);
+  return out + err;
+}
+
+/**
+ * @param {Node} node
+ * @param {string[]} more
+ */
+const verify = (node, ...more) => run(['verify', '--data-dir', node.dataDir, ...more]);
+
+/**
+ * Makes the log forget the first events, so that a new node has to fetch them.
+ * @param {Node} node
+ */
+async function outgrowLog(node) {
+  for (let i = 0; i < 140; i++) await node.post('more', `line ${i}`);
+}
+
+test('a single server goes on without a message until a backup supplies it', limit, async t => {
+  const { cluster, node, numbers, backup } = await begin(t, 1);
+  await ends(cluster.cli(['backup', backup]));
+  flip(node, words[1]);
+  await reaches(node, 'stuck'); // nobody has read it
+  const status = await ends(cluster.cli(['status']), 1);
+  assert.match(status, new RegExp(`Message ${numbers[1]} is unreadable[^]*--backup`));
+  await node.post('tea', 'today');
+  await node.stop();
+  assert.match(await ends(verify(node), 3), /is unreadable.*--backup FILE/);
+  flip(node, words[2]);
+  await ends(run(['recover', '--data-dir', node.dataDir, '--yes']));
+  await node.start().ready();
+  assert.deepEqual(await texts(node), [words[0], unreadable, unreadable, words[3], 'today']);
+  const { text } = await request(`${node.url}/api/rooms/tea/messages/${numbers[1]}`);
+  assert.match(text, /"unreadable":true/);
+
+  for (const [save, load] of [['backup', 'restore'], ['export', 'import']]) {
+    const [file, dir] = [`${backup}.${save}`, path.join(cluster.dir, load)];
+    await ends(cluster.cli([save, file]));
+    await ends(run([load, file, '--data-dir', dir, '--node-name', 'tea-1']));
+    await ends(run(['verify', '--data-dir', dir]), 3);
+    await ends(run(['verify', '--data-dir', dir, '--backup', backup]));
+  }
+  await node.stop();
+  assert.match(await ends(verify(node, '--backup', `${backup}.backup`), 3), /not taken/);
+  assert.match(await ends(verify(node, '--backup', `${backup}.export`), 1), /no backup/);
+  await ends(verify(node, '--backup', backup));
+  await node.start().ready();
+  assert.deepEqual(await texts(node), [...words, 'today']);
+});
+
+test('unreadable messages can be deleted for good, and the server can grow', limit, async t => {
+  const { cluster, node, numbers, backup } = await begin(t, 1);
+  await node.post('brief', 'fifth-word');
+  await ends(cluster.cli(['backup', backup]));
+  await node.stop();
+  for (const word of [words[0], words[2], 'fifth-word']) flip(node, word);
+  await node.start().ready();
+  await until('all can be read', () => texts(node));
+  assert.ok((await node.admin('DELETE', `rooms/tea/messages/${numbers[0]}`)).status < 300);
+  const sender = words[2].toUpperCase();
+  await node.post('other', 'readable', { sender });
+  await ends(cluster.cli(['purge', sender, '--yes']));
+  await ends(cluster.cli(['retention', '1s', '--room', 'brief', '--yes']));
+  await until('only the purged one is left', async () =>
+    (await node.member(node.name)).healing[0].detail.includes('events: 1)'), 30_000);
+  await until('the texts are overwritten', () => !hasDeleted());
+  await node.stop();
+  await ends(verify(node, '--backup', backup));
+  assert.ok(!hasDeleted());
+
+  await node.start().ready();
+  await outgrowLog(node);
+  const second = await cluster.startNode();
+  await ends(cluster.cli(['members', 'add', `${second.name}=${second.address}`]));
+  await second.ready();
+  await cluster.level();
+  assert.deepEqual(await second.events(), await node.events());
+
+  function hasDeleted() {
+    return /(irst|hird|ifth)-word/.test(fs.readFileSync(fileOf(node), 'latin1'));
+  }
+});
+
+test('a single server rebuilds its tables, but exits for another kind of event', limit, async t => {
+  const { cluster, node, numbers, backup } = await begin(t, 1);
+  const key = 'tea\0\0\0\0\0\0\0\0\x02'; // of the second message's row
+  flip(node, key, key.length);
+  await until('it has rebuilt them', () => node.log().includes('tables were made again'));
+  await node.ready();
+  assert.match((await request(`${node.url}/api/rooms/tea/messages`)).text, /second-word/);
+
+  await node.admin('DELETE', `rooms/tea/messages/${numbers[0]}`);
+  await ends(cluster.cli(['backup', backup]));
+  await until('the wipe is over', () => node.log().includes('file=history/data.mdb'));
+  flip(node, 'message_removed');
+  assert.equal(await node.end(), 3);
+  assert.match(node.logTail(1), /verify --backup/);
+  assert.equal(await node.start().end(), 3);
+  await ends(verify(node, '--backup', backup));
+});
+
+test('two damaged nodes mend each other while a third fetches the history', limit, async t => {
+  const { cluster, node } = await begin(t, 3);
+  const [, second, third] = cluster.nodes;
+  await outgrowLog(node);
+  await cluster.level();
+  await third.stop();
+  fs.rmSync(path.dirname(fileOf(third)), { recursive: true });
+  flip(node, words[1]);
+  flip(second, words[2]);
+  await third.start().ready();
+  for (const one of [node, second]) await reaches(one, 'done');
+  for (const one of cluster.nodes) assert.deepEqual(await texts(one), words);
+
+  // LMDB crashes on a file that shrinks under it, so the repair needs a new process.
+  fs.truncateSync(fileOf(third), 8192);
+  assert.equal(await third.end(), 1, third.logTail());
+  await third.start().ready();
+  assert.deepEqual(await texts(third), words);
+});
+
+test('a node with broken pages joins again in the same process', limit, async t => {
+  const { cluster, node } = await begin(t, 3);
+  flip(node, 'message_sent', -23); // the size of each row
+  await until('it joins again', () => node.log().includes('this node joins again'));
+  await node.ready();
+  await node.post('more', 'later');
+  await cluster.level();
+  assert.deepEqual(await texts(node), words);
+});
+
+test('a peer that returns late replaces a placeholder', { ...limit, ...onlyInAll }, async t => {
+  const { cluster, node } = await begin(t, 2);
+  const messages = async () => (await request(`${node.url}/api/rooms/tea/messages`)).text;
+  await cluster.nodes[1].stop();
+  flip(node, words[1]);
+  await reaches(node, 'stuck');
+  cluster.nodes[1].start();
+  await until('it has started again', () => node.log().includes('tables are made again'));
+  await until('it is back', async () => (await messages()).includes(words[1]));
+  await node.post('tea', 'later');
+});
