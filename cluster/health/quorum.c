@@ -47,14 +47,15 @@ static bool are_linked(const struct cluster_status *cluster, size_t a, size_t b)
            (cluster->members[b].unheard & bit(a)) == 0;
 }
 
-/* A copy of a directory does not vote, but it follows a leader. A node that waits to hear the
- * others does neither. */
+/* A node that may lack a part of its log does not vote, but it follows a leader. A node that waits
+ * to hear the others does neither. */
 static bool lacks_vote(const struct cluster_status *cluster, const struct member_status *member)
 {
     const struct healing *of = member->healings.of;
-    return (member->is_copy && cluster->leader[0] == '\0') ||
-           of[HEALING_BOOT].step == HEALING_WAITS || of[HEALING_MOVE].step == HEALING_WAITS ||
-           of[HEALING_OLD].step == HEALING_WAITS;
+    bool may_lack_log = member->is_copy || healing_is_open(&of[HEALING_EMPTY]) ||
+                        healing_is_open(&of[HEALING_DAMAGED]);
+    return (may_lack_log && cluster->leader[0] == '\0') || of[HEALING_BOOT].step == HEALING_WAITS ||
+           of[HEALING_MOVE].step == HEALING_WAITS || of[HEALING_OLD].step == HEALING_WAITS;
 }
 
 static bool can_help(const struct cluster_status *cluster, size_t i)
@@ -130,7 +131,7 @@ struct quorum quorum_of(const struct cluster_status *cluster)
                                        goes_on(cluster, running(cluster)),
                             .has_warning = has_warning(cluster),
                             .designed = cluster->voters == 0 ? 0 : (cluster->voters - 1) / 2};
-    if (!quorum.goes_on) return quorum;
+    if (!quorum.goes_on || cluster->is_forming || cluster->is_joining) return quorum;
     while (quorum.may_fail < quorum.designed && survives(cluster, known, 0, quorum.may_fail + 1))
         quorum.may_fail++;
     return quorum;

@@ -173,6 +173,17 @@ static void a_node_that_waits_after_a_boot_makes_no_quorum(void **state)
     assert_false(quorum_of(&cluster).goes_on);
 }
 
+static void an_emptied_node_is_not_counted_on(void **state)
+{
+    (void)state;
+    situation("vva");
+    cluster.members[1].healings.of[HEALING_EMPTY].step = HEALING_REPAIRS;
+    assert_false(quorum_of(&cluster).goes_on);
+    situation("vvv");
+    cluster.is_forming = true;
+    assert_int_equal(quorum_of(&cluster).may_fail, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -181,6 +192,7 @@ int main(void)
         cmocka_unit_test(a_copy_of_a_directory_helps_a_leader),
         cmocka_unit_test(a_healing_is_a_warning_until_it_is_done),
         cmocka_unit_test(a_node_that_waits_after_a_boot_makes_no_quorum),
+        cmocka_unit_test(an_emptied_node_is_not_counted_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
