@@ -51,6 +51,15 @@ static int load(const struct args *args, struct config *config, struct buf *warn
     struct config_input input = {
         .argc = args->argc, .argv = args->argv, .environment = args->cli->environment};
     int rv = config_load(config, &input, &errors, warnings);
+    if (args->command == &serve_command && config->cluster.heal &&
+        welcome_restore(config, buf_slice(&errors))) {
+        buf_reset(warnings);
+        buf_add(warnings, buf_slice(&errors));
+        buf_printf(warnings, "%s/" JOINED_DIR " was damaged, and is restored\n",
+                   config->node.data_dir);
+        buf_reset(&errors);
+        rv = config_load(config, &input, &errors, warnings);
+    }
     print(args->cli->err, &errors);
     return rv == 0 ? CLI_DONE : CLI_USAGE;
 }
@@ -132,6 +141,7 @@ static void log_warnings(struct buf *warnings)
 static int start(const struct cli *cli, struct config *config, struct buf *warnings)
 {
     reserves_keep_own(config);
+    welcome_keep_spare(config);
     int rv = log_open(
         &(struct log_options){.level = (enum log_level)config->log.level,
                               .format = (enum log_format)config->log.format,
@@ -159,6 +169,7 @@ static int use_join_token(const struct args *args, struct config *config, struct
         fprintf(args->cli->err, "livetea serve: cannot join: %s\n", errmsg.text);
         return rv == ERR_IO || rv == ERR_FULL ? CLI_REJECTED : CLI_USAGE;
     }
+    welcome_keep_spare(config); /* or the spare of an earlier token would be restored */
     buf_reset(warnings);
     return load(args, config, warnings);
 }
@@ -169,12 +180,6 @@ static int run_serve(const struct args *args)
     LOCAL_BUF(warnings, TEXT_MAX);
     harden();
     int code = load(args, config, &warnings);
-    if (config->cluster.heal && welcome_restore(config)) {
-        buf_reset(&warnings);
-        buf_printf(&warnings, "%s/" JOINED_DIR " was damaged, and is restored\n",
-                   config->node.data_dir);
-        code = load(args, config, &warnings);
-    }
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
         code = use_join_token(args, config, &warnings);
     if (code == CLI_DONE) code = start(args->cli, config, &warnings);

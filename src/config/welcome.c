@@ -1,15 +1,16 @@
 #include "config/welcome.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/checksum.h"
 #include "base/file.h"
 #include "base/wire.h"
 #include "config/settings.h"
 
-enum { SPARE_MAX = 2 * WELCOME_MAX };
+enum { SPARE_MAX = WELCOME_PARTS * WELCOME_MAX };
 
 const char *const welcome_names[WELCOME_PARTS] = {[WELCOME_SECRET] = "secret",
                                                   [WELCOME_SETTINGS] = "settings",
@@ -60,42 +61,55 @@ bool welcome_read(struct welcome *welcome, struct slice bytes)
     return !wire.failed;
 }
 
-static const char *path_of(char path[PATH_MAX], const struct config *config, const char *name)
+/* Appends a file of JOINED_DIR, and sets its path. Returns its mtime in ns, or 0 if it is missing.
+ * Root does not follow another user's links. */
+static uint64_t load_joined(struct buf *out, char path[PATH_MAX], const struct config *config,
+                            const char *name)
 {
+    struct stat info;
     snprintf(path, PATH_MAX, "%s/" JOINED_DIR "/%s", config->node.data_dir, name);
-    return path;
+    if (geteuid() == 0 && (stat(config->node.data_dir, &info) != 0 || info.st_uid != 0)) return 0;
+    if (stat(path, &info) != 0 || file_load(path, out, NULL) != 0) return 0;
+    return (uint64_t)info.st_mtim.tv_sec * 1000000000 + (uint64_t)info.st_mtim.tv_nsec;
 }
 
-int welcome_keep_spare(const struct welcome *welcome, const struct config *config,
-                       struct errmsg *errmsg)
+void welcome_keep_spare(const struct config *config)
 {
     char path[PATH_MAX];
     LOCAL_BUF(spare, SPARE_MAX);
-    wire_put_u64(&spare, 0); /* the checksum's place, and an empty secret */
-    for (int part = WELCOME_SETTINGS; part < WELCOME_PARTS; part++) {
-        wire_put_u32(&spare, (uint32_t)welcome->parts[part].len);
-        buf_add(&spare, welcome->parts[part]);
-    }
-    little_store(spare.at, crc32c(slice_skip(buf_slice(&spare), 4)), 4);
-    if (file_replace(path_of(path, config, "spare"), buf_slice(&spare)) == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
-}
-
-bool welcome_restore(const struct config *config)
-{
-    char path[PATH_MAX];
-    struct welcome welcome;
-    bool has_restored = false;
-    LOCAL_BUF(spare, SPARE_MAX);
-    if (file_load(path_of(path, config, "spare"), &spare, NULL) != 0) return false;
-    struct wire wire = wire_of(buf_slice(&spare));
-    uint32_t checksum = wire_get_u32(&wire);
-    if (checksum != crc32c(wire.rest) || !welcome_read(&welcome, wire.rest)) return false;
+    LOCAL_BUF(old, SPARE_MAX);
+    wire_put_u32(&spare, 0);
     for (int part = WELCOME_SETTINGS; part < WELCOME_PARTS; part++) {
         LOCAL_BUF(text, WELCOME_MAX);
-        (void)file_load(path_of(path, config, welcome_names[part]), &text, NULL);
-        if (!slice_equal(buf_slice(&text), welcome.parts[part]))
-            has_restored |= file_replace(path, welcome.parts[part]) == 0;
+        wire_put_u64(&spare, load_joined(&text, path, config, welcome_names[part]));
+        if (part == WELCOME_SETTINGS && text.len == 0) return;
+        wire_put_u32(&spare, (uint32_t)text.len);
+        buf_add(&spare, buf_slice(&text));
+    }
+    little_store(spare.at, crc32c(slice_skip(buf_slice(&spare), 4)), 4);
+    load_joined(&old, path, config, "spare");
+    if (!slice_equal(buf_slice(&old), buf_slice(&spare)))
+        (void)file_replace(path, buf_slice(&spare));
+}
+
+bool welcome_restore(const struct config *config, struct slice errors)
+{
+    char path[PATH_MAX];
+    bool has_restored = false;
+    LOCAL_BUF(spare, SPARE_MAX);
+    if (load_joined(&spare, path, config, "spare") == 0) return false;
+    struct wire wire = wire_of(buf_slice(&spare));
+    uint32_t checksum = wire_get_u32(&wire);
+    if (checksum != crc32c(wire.rest)) return false;
+    for (int part = WELCOME_SETTINGS; part < WELCOME_PARTS; part++) {
+        LOCAL_BUF(text, WELCOME_MAX);
+        bool is_edited =
+            load_joined(&text, path, config, welcome_names[part]) != wire_get_u64(&wire);
+        struct slice kept = wire_take(&wire, wire_get_u32(&wire)), now = buf_slice(&text);
+        if (kept.len == 0 || slice_equal(now, kept)) continue;
+        bool is_cut = now.len == 0 || (slice_starts(kept, now) && now.at[now.len - 1] != '\n');
+        if (!is_edited || is_cut || slice_contains(errors, path))
+            has_restored |= file_replace(path, kept) == 0;
     }
     return has_restored;
 }

@@ -25,12 +25,14 @@ int welcome_write(struct buf *out, const struct config *config, const struct sec
 /* Returns false if a part is cut off. Ignores further parts, which later releases may add. */
 bool welcome_read(struct welcome *welcome, struct slice bytes);
 
-/* No other node can supply the files in JOINED_DIR again. So the file `spare` there has a CRC-32C
- * u32, and the welcome without its secret. Returns 0 or ERR_IO. */
-int welcome_keep_spare(const struct welcome *welcome, const struct config *config,
-                       struct errmsg *errmsg);
-/* Restores the files that differ from an intact spare. Returns true if there were any. */
-bool welcome_restore(const struct config *config);
+/* No other node can supply the files in JOINED_DIR again. So a node keeps those that it has started
+ * with in the file `spare` there:
+ *
+ *   CRC-32C of the rest u32 | for each part but the secret: mtime ns u64, length u32, content */
+void welcome_keep_spare(const struct config *config);
+/* Restores the files that are damaged, or that `errors` of config_load name. Valid edits stay.
+ * Returns true if it has restored any. */
+bool welcome_restore(const struct config *config, struct slice errors);
 
 /* Removes the first line from the part `settings`, and sets its value. Returns the setting's index,
  * or -1 if this release does not know it or never copies it, such as backup.command. */

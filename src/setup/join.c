@@ -139,7 +139,6 @@ static int join_into(const char *folder, const struct config *config, struct buf
     buf_add(lines, welcome.parts[WELCOME_SETTINGS]);
     welcome.parts[WELCOME_SETTINGS] = buf_slice(lines);
     (void)file_make_directory(folder);
-    rv = welcome_keep_spare(&welcome, config, errmsg);
     /* The settings come first: with them the node can no longer start a cluster of its own. */
     for (int part = WELCOME_SETTINGS; rv == 0 && part < WELCOME_PARTS; part++)
         rv = save(folder, welcome_names[part], welcome.parts[part], errmsg);

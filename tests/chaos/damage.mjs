@@ -9,7 +9,8 @@ function readArguments() {
     options: { only: text, seed: text, jobs: text, founder: flag, check: flag } }).values;
   if (!/^\d+$/.test(seed)) throw new Error('--seed must be a number');
   if (!/^[1-9]\d?$/.test(jobs)) throw new Error('--jobs must be from 1 to 99');
-  const cases = rows.flatMap(row => (row.only ?? Object.keys(damages)).map(damage => ({ row, damage })))
+  const cases = rows
+    .flatMap(row => (row.only ?? Object.keys(damages)).map(damage => ({ row, damage })))
     .filter(({ row, damage }) => new RegExp(only).test(`${row.name} ${damage}`))
     .filter(({ row }) => !(flags.founder && row.isFromToken));
   if (cases.length === 0) throw new Error('--only matches no case');

@@ -1,5 +1,6 @@
 // The rows and columns of the table of scripts/damage: the files, and what happens to them.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -61,7 +62,9 @@ export const damages = {
     const places = row.aim?.(bytes) ?? [dice.readUInt32LE() % usedLength(bytes)];
     assert.ok(places[0] < bytes.length, 'the file has nothing to damage');
     for (const place of places) bytes[place] ^= 1 << dice[4] % 8;
+    const time = String(fs.statSync(file, { bigint: true }).mtimeNs).replace(/\d{9}$/, '.$&');
     fs.writeFileSync(file, bytes);
+    execFileSync('touch', ['-d', `@${time}`, file]); // a failing disk does not change the time
   },
   'old copy': (file, { old }) => fs.writeFileSync(file, old),
 };

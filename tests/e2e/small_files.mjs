@@ -30,6 +30,18 @@ test('the settings from a token are restored, unless cluster.heal is off', limit
   assert.match(second.log(), /joined was damaged, and is restored/);
 });
 
+test('a valid edit of these settings stays, but a bad bit does not', limit, async () => {
+  const file = path.join(second.dataDir, 'joined/settings');
+  const edited = fs.readFileSync(file, 'utf8').replace('rate=0', 'rate=8');
+  for (const text of [edited, edited.replace('rate=8', 'rate=9')]) {
+    await second.kill();
+    fs.writeFileSync(file, text);
+    fs.utimesSync(file, 1e9, 1e9); // a bad bit leaves the time as it was
+    await second.start().ready();
+    assert.equal(fs.readFileSync(file, 'utf8'), edited);
+  }
+});
+
 test('with TOKENS damaged, tokens work again once all used ones have expired', limit, async () => {
   const file = path.join(first.dataDir, 'TOKENS'), old = new Date(Date.now() - 25 * 3600_000);
   await first.kill();
