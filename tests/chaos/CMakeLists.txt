@@ -25,4 +25,14 @@ livetea_chaos(loopback --loopback --faults kill_one,kill_majority,stop_one,pause
 livetea_tier(system chaos.short)
 livetea_tier(long chaos.loopback)
 
+# A sample of the table that scripts/damage prints.
+add_test(NAME chaos.damage
+    COMMAND ${CMAKE_SOURCE_DIR}/scripts/damage --jobs 1
+        --only "VERSION bad bit|open segment cut short|data.mdb old copy")
+set_tests_properties(chaos.damage PROPERTIES
+    LABELS chaos
+    TIMEOUT 900
+    ENVIRONMENT "LIVETEA_BIN=$<TARGET_FILE:livetea>;LIVETEA_SLOW=1")
+livetea_tier(nodes chaos.damage)
+
 livetea_label_tests()
