@@ -488,15 +488,13 @@ static void fill_founders(const struct node *node, struct membership_response *r
 
 static void fill_response(const struct node *node, struct membership_response *response)
 {
-    const struct raft *raft = &node->raft;
     *response = (struct membership_response){.format = node->options.dir->format};
     snprintf(response->cluster_name, sizeof response->cluster_name, "%s",
              node->options.cluster_name);
     memcpy(response->cluster, node->options.dir->cluster, sizeof response->cluster);
     if (node->phase == NODE_FORMING) fill_founders(node, response);
     if (!node->raft_is_open) return;
-    response->index = raft->configuration_committed_index;
-    const struct raft_configuration *list = &raft->configuration_committed;
+    const struct raft_configuration *list = node_committed_list(node, &response->index);
     for (unsigned i = 0; i < list->n && i < MEMBERS_MAX; i++) {
         struct listed_member *member = &response->members[response->members_count++];
         *member = (struct listed_member){.id = list->servers[i].id,

@@ -40,16 +40,24 @@ bool node_has_member(const struct node *node, uint64_t id)
     return node_told(node, id) != NULL;
 }
 
-uint64_t node_joined(const struct node *node)
+/* After a restart, raft does not know that its newest list is committed, but the directory may. */
+const struct raft_configuration *node_committed_list(const struct node *node, uint64_t *index)
 {
     const struct raft *raft = &node->raft;
-    uint64_t joined = node->options.dir->joined;
+    *index = raft->configuration_uncommitted_index;
+    bool is_known =
+        *index <= node->options.meta.raft_durable || *index <= node->options.dir->joined;
+    if (*index != 0 && is_known) return &raft->configuration;
+    *index = raft->configuration_committed_index;
+    return &raft->configuration_committed;
+}
+
+uint64_t node_joined(const struct node *node)
+{
+    uint64_t joined = node->options.dir->joined, index = 0;
     bool is_in =
-        node->raft_is_open && node_server(&raft->configuration_committed, node->id) != NULL;
-    if (is_in && raft->configuration_committed_index > joined) {
-        joined = raft->configuration_committed_index;
-    }
-    return joined;
+        node->raft_is_open && node_server(node_committed_list(node, &index), node->id) != NULL;
+    return is_in && index > joined ? index : joined;
 }
 
 /* ---- addresses ---- */

@@ -53,6 +53,8 @@ void node_note_begun(struct node *node);
 void node_was_removed(struct node *node);
 
 bool node_has_member(const struct node *node, uint64_t id);
+/* The newest list that is known to be committed, and its entry in the log. */
+const struct raft_configuration *node_committed_list(const struct node *node, uint64_t *index);
 /* The index of the newest list of members that includes this node. */
 uint64_t node_joined(const struct node *node);
 /* Logs a warning if the `peers` setting differs from the members. */

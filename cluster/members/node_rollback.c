@@ -153,10 +153,11 @@ static void check_forgotten(struct node *node, const struct membership_question 
 void node_rollback_asked(struct node *node, const struct membership_question *question)
 {
     check_forgotten(node, question);
-    for (size_t i = 0; i < node->heartbeats.count && question->joined == 0; i++) {
+    /* An emptied member cannot tell a clone from its original. */
+    if (question->joined != 0 || !node->options.may_heal || waits_after_move(node)) return;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
         struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (node->options.may_heal && other->id != question->id &&
-            slice_is(self_name(question->self), other->name) &&
+        if (slice_is(self_name(question->self), other->name) &&
             strcmp(self_address(question->self), other->address) == 0)
             other->emptied_ms = clock_ms();
     }

@@ -476,6 +476,19 @@ static void a_clone_gets_no_vote_and_leaves(void **state)
     assert_all_have(3);
 }
 
+/* The only member that could have refused the clone has forgotten the original. */
+static void an_emptied_member_does_not_vouch_for_a_clone(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    unsigned original = copy->place, leader = nodes_leader()->place;
+    copy = &cluster.computers[simulation_clone(&cluster, original)];
+    simulation_isolate(&cluster, original, true);
+    nodes_boot_empty(leader);
+    nodes_start(copy->place);
+    simulation_run(&cluster, 2 * WAIT_MS);
+    assert_waits(HEALING_MOVE, leader);
+}
+
 static void a_machine_may_move_but_not_with_old_data(void **state)
 {
     for (unsigned round = 0; round < 2; round++) {
@@ -608,6 +621,21 @@ static void an_image_that_knows_only_former_voters_catches_up(void **state)
     assert_all_have(2);
 }
 
+/* After a restart, raft does not know that the removal is committed. */
+static void an_image_does_not_wait_for_a_removed_voter(void **state)
+{
+    begin(3, 8192, FOREVER);
+    unsigned leader = nodes_leader()->place, removed = third();
+    nodes_take_image(copy->place);
+    nodes_stop(removed);
+    assert_true(operator_change(&cluster, CHANGE_REMOVE, removed, 30 * 1000));
+    write_some(1);
+    simulation_run(&cluster, 2000);
+    nodes_boot(leader);
+    nodes_boot_image(copy->place);
+    assert_all_have(1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -638,6 +666,8 @@ int main(void)
         PROMISE_WITH("P1", an_image_that_knows_only_former_voters_catches_up, NULL, nodes_end),
         PROMISE("P2", an_image_that_has_led_alone_keeps_its_own_messages),
         cmocka_unit_test_teardown(nobody_waits_for_a_member_that_has_lost_its_data, nodes_end),
+        PROMISE_WITH("P1", an_emptied_member_does_not_vouch_for_a_clone, NULL, nodes_end),
+        cmocka_unit_test_teardown(an_image_does_not_wait_for_a_removed_voter, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -637,6 +637,14 @@ static void peers_name_this_node(void **state)
     assert_error(fixture, "[cluster]\npeers = tea-1\n", "tea.conf:2: [cluster] peers = tea-1: ");
 }
 
+static void only_the_boot_wait_may_last_forever(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_loads(fixture, "[cluster]\nboot_wait = forever\n");
+    assert_error(fixture, "[cluster]\nboot_wait = never\n", "like 60s, or 0 or forever\n");
+    assert_error(fixture, "[cluster]\nheartbeat = forever\n", "must be a time with its unit");
+}
+
 static void an_election_waits_for_ten_heartbeats(void **state)
 {
     struct fixture *fixture = *state;
@@ -767,6 +775,7 @@ int main(void)
         TEST(settings_cannot_have_control_characters),
         TEST(peers_name_this_node),
         TEST(an_election_waits_for_ten_heartbeats),
+        TEST(only_the_boot_wait_may_last_forever),
         TEST(joining_needs_members_and_their_secret),
         TEST(a_cluster_needs_a_secret_that_others_cannot_read),
         TEST(a_proxy_needs_a_public_url),
