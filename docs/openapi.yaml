@@ -2014,6 +2014,7 @@ components:
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
         imported: &imported {type: boolean, enum: [true], description: An import from Slack has made it}
+        unreadable: &unreadable {type: boolean, enum: [true], description: "A placeholder for a damaged message. Its text, sender, index and digest are not the original ones"}
         room: &text {type: string}
         seq: {type: integer, format: int64, minimum: 1, description: 'Position in the room, without gaps'}
         id: {type: string, format: uuid}
@@ -2067,6 +2068,7 @@ components:
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
         imported: *imported
+        unreadable: *unreadable
         room: {type: string, description: Empty for an event about an account or the whole chat}
         seq: {type: integer, format: int64, minimum: 0, description: 'Position of the message in the room; 0 for an event without a room'}
         id: {type: string, format: uuid}

@@ -49,6 +49,7 @@
 #include "config/shared.h"
 #include "config/welcome.h"
 #include "node/domain/domain_thread.h"
+#include "node/domain/projector.h"
 #include "node/fatal.h"
 #include "node/files_thread.h"
 #include "node/push/push_thread.h"
@@ -56,7 +57,6 @@
 #include "node/sign_in_services.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
-#include "projections/checkpoint.h"
 #include "store/read_all.h"
 #include "webhooks/delivery.h"
 
@@ -413,14 +413,12 @@ static void on_rebuilt(void *owner, uint64_t number, uint64_t of)
  * rebuild did not finish, or a placeholder was replaced. */
 static int rebuild(const struct server *server, struct errmsg *errmsg)
 {
-    char checkpoint[512];
     struct event_store *store = server->event_store;
     struct event_store_damage damage;
     uint64_t started_ms = clock_ms(), told_ms = started_ms;
     if (!event_store_must_rebuild(store)) return 0;
     log_info("derived tables are made again", "note=\"the node starts after that\"");
-    data_dir_path(&server->dir, CHECKPOINT_FILE, checkpoint, sizeof checkpoint);
-    checkpoint_clean(checkpoint, false);
+    projector_forget(&server->dir);
     int rv = event_store_rebuild(store, on_rebuilt, &told_ms, &damage, errmsg);
     if (rv == 0) log_info("derived tables", "took_ms=%" PRIu64, clock_ms() - started_ms);
     return rv;

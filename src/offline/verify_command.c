@@ -398,11 +398,10 @@ static void tell_what_to_do(struct verify *verify)
         return;
     }
     data_dir_rejoin_words(&verify->dir, "HOST:PORT", words);
-    fprintf(
-        verify->cli->err,
-        "Do not start this node with these files. If other nodes have the history, keep a copy of "
-        "the directory, and let the node come back as a new member. %s.\n",
-        words);
+    fprintf(verify->cli->err,
+            "A node with cluster.heal and healthy peers repairs this by itself when it starts. "
+            "Otherwise keep a copy of the directory. %s.\n",
+            words);
     if (!verify->is_bad[PART_HISTORY])
         fprintf(verify->cli->err,
                 "Its history is complete. To start a new cluster with it: livetea recover "
