@@ -139,6 +139,7 @@ static bool is_at_a_voter(const struct simulation *simulation, const struct know
 void check_files_wiped(const struct computer *computer)
 {
     for (struct known_file *file = computer->simulation->files; file != NULL; file = file->next) {
+        if (computer->is_clone && !known_file_is_durable(file, computer)) continue;
         file->wiped |= 1u << computer->place;
         /* Its path is unknown until it has an event. */
         bool may_have = file->number == 0 || known_file_is_durable(file, computer);
@@ -164,8 +165,8 @@ static bool is_held(struct simulation *simulation, const struct known_file *file
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
         if (strcmp(computer->name, name) != 0) continue;
-        return (!is_strict && (file->wiped & 1u << i) != 0) ||
-               known_file_is_durable(file, computer);
+        bool is_wiped = !is_strict && (file->wiped & 1u << i) != 0;
+        if (is_wiped || known_file_is_durable(file, computer)) return true;
     }
     return false;
 }

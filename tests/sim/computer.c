@@ -13,6 +13,7 @@
 #include "computer_counts.h"
 #include "healings.h"
 #include "loop.h"
+#include "projections/checkpoint.h"
 #include "simulation.h"
 #include "store/read_all.h"
 #include "users.h"
@@ -27,15 +28,27 @@ static struct computer *computer_of(struct process *process)
 
 /* ---- the event store ---- */
 
-static void add_line(struct computer *computer, const struct event *event)
+static void put_line(struct computer *computer, struct checker_line line)
 {
-    if (event->number > computer->lines_size) {
-        computer->lines_size = 2 * event->number + 64;
+    if (line.number > computer->lines_size) {
+        computer->lines_size = 2 * line.number + 64;
         computer->lines =
             outside_grow(computer->lines, computer->lines_size * sizeof *computer->lines);
     }
-    computer->lines[event->number - 1] = users_line(event);
-    computer->applied = event->number;
+    computer->lines[line.number - 1] = line;
+    computer->applied = line.number;
+}
+
+/* The checker knows which message a placeholder stands for. */
+static void add_line(struct computer *computer, const struct event *event)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    struct checker_line line = users_line(event);
+    if (event->is_unreadable && ledger != NULL) {
+        line = ledger->lines[event->number - 1];
+        line.text = 0;
+    }
+    put_line(computer, line);
 }
 
 /* LMDB's lock belongs to the real thread, so no simulated process may end while it holds it. */
@@ -58,7 +71,7 @@ static void store(void *argument)
     struct errmsg errmsg = {.text = ""};
     if (computer->is_store_stuck || !computer->is_storing) return;
     int rv = append(computer, &errmsg);
-    if (rv == ERR_FULL) {
+    if (rv == ERR_FULL || rv == ERR_UNREADABLE) {
         process_call(&computer->process, SECOND_MS, store, computer);
         return;
     }
@@ -86,6 +99,28 @@ void computer_store(struct computer *computer)
 {
     if (computer->process.is_running && computer->is_storing)
         process_call(&computer->process, 0, store, computer);
+}
+
+static void mend(void *argument)
+{
+    struct computer *computer = computer_of(process_now());
+    struct mending *mending = argument;
+    struct errmsg errmsg = {.text = ""};
+    uint64_t allocations_left = computer->process.allocations_left;
+    computer->process.allocations_left = 0;
+    int rv = event_store_mend(computer->store, mending, &errmsg);
+    computer->process.allocations_left = allocations_left;
+    if (rv == ERR_IO) process_exit(1, errmsg.text);
+    shared_unref(mending->copy);
+    mem_free(mending);
+    node_mended(computer->node, rv);
+}
+
+static void on_mend(void *owner, const struct mending *mending)
+{
+    struct computer *computer = owner;
+    uint64_t in_ms = draw_between(computer->process.schedule, 1, computer->store_ms);
+    process_call(&computer->process, in_ms, mend, mem_copy(mending, sizeof *mending));
 }
 
 /* ---- what the node reports ---- */
@@ -198,12 +233,21 @@ static void save_date(struct computer *computer)
     snprintf(computer->saved_date, sizeof computer->saved_date, "%.*s", (int)text.len, text.at);
 }
 
+static void patrol(struct computer *computer)
+{
+    uint64_t allocations_left = computer->process.allocations_left;
+    computer->process.allocations_left = 0;
+    event_store_patrol(computer->store);
+    computer->process.allocations_left = allocations_left;
+}
+
 static void on_second(void *argument)
 {
     struct computer *computer = argument;
     process_call(&computer->process, SECOND_MS, on_second, computer);
     look_at_disk(computer);
     save_date(computer);
+    if (computer->had_bad_event) patrol(computer); /* elsewhere it would only cost time */
     uint64_t mark = node_raft_durable(computer->node);
     if (mark <= computer->marked) return;
     computer->marked = mark;
@@ -224,6 +268,7 @@ static void read_history(void *argument)
     if (event_reader_begin(computer->reader, &meta) != 0) process_exit(99, "no reading");
     int rv = event_reader_from(computer->reader, 1, SIZE_MAX, add_old_line, computer);
     event_reader_end(computer->reader);
+    if (rv == ERR_DATA && computer->had_bad_event) process_exit(3, "an event is damaged");
     if (rv != 0 || computer->applied != meta.number) process_exit(99, "the store has a hole");
 }
 
@@ -257,6 +302,32 @@ static void open_directory(struct computer *computer)
     must(rejoin_open(&computer->dir, &options, &errmsg), &errmsg);
 }
 
+static void rebuild(struct computer *computer)
+{
+    struct event_store_damage damage;
+    struct errmsg errmsg = {.text = ""};
+    char path[256];
+    data_dir_path(&computer->dir, CHECKPOINT_FILE, path, sizeof path);
+    checkpoint_clean(path, false);
+    uint64_t allocations_left = computer->process.allocations_left;
+    computer->process.allocations_left = 0;
+    int rv = event_store_rebuild(computer->store, NULL, NULL, &damage, &errmsg);
+    computer->process.allocations_left = allocations_left;
+    must_read(computer, rv, &errmsg);
+}
+
+/* A real node does not read all events at its start, so it has to find a bad one by itself. */
+static void load_lines(struct computer *computer, uint64_t count)
+{
+    const struct simulation *simulation = computer->simulation;
+    if (!computer->had_bad_event || !simulation->may_heal || simulation->ledger == NULL) {
+        read_history(computer);
+        return;
+    }
+    for (computer->applied = 0; computer->applied < count;)
+        put_line(computer, simulation->ledger->lines[computer->applied]);
+}
+
 static void open_store(struct computer *computer, struct event_meta *meta)
 {
     const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX,
@@ -265,8 +336,10 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     struct errmsg errmsg = {.text = ""};
     char path[256];
     data_dir_path(&computer->dir, "history", path, sizeof path);
-    const struct event_store_options options = {.dir = path, .map_bytes = 64 << 20};
+    const struct event_store_options options = {
+        .dir = path, .map_bytes = 64 << 20, .may_heal = computer->simulation->may_heal};
     must_read(computer, event_store_open(&computer->store, &options, &errmsg), &errmsg);
+    if (event_store_must_rebuild(computer->store)) rebuild(computer);
     enum data_dir_state state = computer->dir.state;
     bool is_new = state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING;
     if (!is_new) must(event_store_bind(computer->store, computer->dir.cluster, &errmsg), &errmsg);
@@ -276,7 +349,7 @@ static void open_store(struct computer *computer, struct event_meta *meta)
     must_read(computer, event_store_restore(computer->store, &computer->chat, &errmsg), &errmsg);
     must(event_reader_open(&computer->reader, computer->store, &errmsg), &errmsg);
     event_store_meta(computer->store, meta);
-    read_history(computer);
+    load_lines(computer, meta->number);
     users_tell_readers(computer);
     computer_counts_start(computer);
     computer->durable = meta->number;
@@ -325,6 +398,7 @@ static void start(void *argument)
         .handler = {.owner = computer,
                     .on_event = on_event,
                     .on_entry = on_entry,
+                    .on_mend = on_mend,
                     .on_change = on_change,
                     .on_cluster_event = on_cluster_event,
                     .on_removed = on_removed,
@@ -420,7 +494,8 @@ static void on_ended(struct process *process, int exit_code, const char *error_m
 {
     struct computer *computer = computer_of(process);
     bool gives_up = exit_code == 3 || computer->dir.rejoin.step == REJOIN_ASKS;
-    if (gives_up && process->has_faulty_files) computer_lose_data(computer);
+    if (gives_up && (process->has_faulty_files || computer->had_bad_event))
+        computer_lose_data(computer);
     if (exit_code == RESTARTS) {
         computer->restarts++;
         clean_up(computer, false, false);
@@ -552,6 +627,7 @@ void computer_save(struct computer *computer, bool is_image)
 {
     directory_save(&computer->copy, computer->path, &computer->disk.log, is_image);
     computer->copy.lost_id = computer->lost_id;
+    computer->copy.is_before_move = computer->has_moved;
 }
 
 void computer_put_back(struct computer *computer)
@@ -561,6 +637,7 @@ void computer_put_back(struct computer *computer)
     directory_put_back(&computer->copy, computer->path, &computer->disk.log);
     file_disk_accept(&computer->file_disk, &computer->process);
     computer->lost_id = computer->copy.lost_id;
+    computer->has_moved = computer->has_moved || computer->copy.is_before_move;
     computer->is_odd = true;
     ledger_put_back(computer);
 }
@@ -568,7 +645,7 @@ void computer_put_back(struct computer *computer)
 void computer_move(struct computer *computer)
 {
     computer_kill(computer, true);
-    computer->has_moved = true;
+    computer->has_moved = computer->copy.is_before_move = true;
     unsigned moves = ++computer->simulation->network.moves[computer->place];
     snprintf(computer->address, sizeof computer->address, "10.0.%u.%u:7000", moves,
              computer->place + 1);

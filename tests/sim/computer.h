@@ -29,13 +29,14 @@ struct computer {
     struct raft_disk disk;
     struct file_disk file_disk;
     struct directory_copy copy;
-    unsigned boots;    /* how often it has lost power */
-    unsigned restarts; /* of its node inside a process */
-    raft_id lost_id;   /* a fault has made this member's data in the directory useless; or 0 */
-    bool is_clone;     /* it has another computer's name, and nobody tends it */
-    bool has_moved;    /* some member may not know its new address yet */
-    bool is_odd;       /* somebody has touched its directory */
-    int exit_code;     /* of the last process: -1 if it was killed */
+    unsigned boots;     /* how often it has lost power */
+    unsigned restarts;  /* of its node inside a process */
+    raft_id lost_id;    /* a fault has made this member's data in the directory useless; or 0 */
+    bool is_clone;      /* it has another computer's name, and nobody tends it */
+    bool has_moved;     /* some member, or its own disk, may not know its new address yet */
+    bool had_bad_event; /* at any time, so its images may have one, too */
+    bool is_odd;        /* somebody has touched its directory */
+    int exit_code;      /* of the last process: -1 if it was killed */
     char last_words[1024];
 
     unsigned told[CLUSTER_OTHER_HISTORY + 1];        /* cluster events by kind */

@@ -149,6 +149,7 @@ void data_faults_clone(struct computer *victim)
     struct simulation *simulation = victim->simulation;
     if (victim->is_clone || access(victim->path, F_OK) != 0) return;
     data_faults_end_clone(simulation);
+    simulation->losses++;
     unsigned place = simulation_clone(simulation, victim->place);
     if (draw_chance(&simulation->schedule, 60))
         divide(simulation, choose_minority(victim) | 1u << place);

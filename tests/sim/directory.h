@@ -7,7 +7,8 @@ struct directory_copy {
     char path[200]; /* empty: there is none */
     struct disk_log log;
     bool is_image;
-    raft_id lost_id; /* see struct computer */
+    bool is_before_move; /* it may have an earlier address of its computer */
+    raft_id lost_id;     /* see struct computer */
 };
 
 /* `is_image`: as a snapshot of the whole log, whose files look the same when they are back. The

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "bad_events.h"
 #include "cluster/health/quorum.h"
 #include "data_faults.h"
 #include "faulty_io.h"
@@ -22,6 +23,14 @@ static const char *const fault_names[] = {
 const char *fault_words(enum fault_kind kind)
 {
     return fault_names[kind];
+}
+
+/* With fewer than three voters, a loss of data mostly ends the run. So it is rarer there. */
+enum fault_kind fault_draw(struct simulation *simulation)
+{
+    enum fault_kind kind = (enum fault_kind)draw(&simulation->schedule, FAULTS);
+    bool is_fatal = kind >= FAULT_EMPTIED && operator_count(simulation) < 3;
+    return is_fatal ? (enum fault_kind)draw(&simulation->schedule, FAULTS) : kind;
 }
 
 /* ---- the network ---- */
@@ -232,6 +241,7 @@ void fault_begin(struct simulation *simulation, enum fault_kind kind)
     case FAULT_BAD_VERSION: data_faults_damage_version(victim); break;
     case FAULT_BAD_LOG: data_faults_damage_log(victim); break;
     case FAULT_BAD_NOTE: data_faults_damage_note(victim); break;
+    case FAULT_BAD_EVENT: bad_events_strike(victim); break;
     case FAULT_FLICKER: flicker(simulation); break;
     case FAULTS: break;
     }
@@ -280,8 +290,8 @@ void faults_try_outlook(struct simulation *simulation)
     while (!somebody_is_ready(simulation) && simulation->schedule.now_ms < until_ms)
         simulation_run(simulation, 100);
     if (somebody_is_ready(simulation)) return;
-    snprintf(simulation->complaint, sizeof simulation->complaint,
-             "%s said that any %zu may fail, but now nobody leads", progress->name, may_fail);
+    simulation_complain(simulation, "%s said that any %zu may fail, but now nobody leads",
+                        progress->name, may_fail);
 }
 
 void faults_repair(struct simulation *simulation)

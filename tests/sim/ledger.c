@@ -2,8 +2,10 @@
 
 #include <inttypes.h>
 
+#include "bad_events.h"
 #include "base/mem.h"
 #include "checker_files.h"
+#include "cluster/node_state.h"
 #include "cluster/raft/guard_internal.h"
 #include "simulation.h"
 
@@ -151,6 +153,21 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
     }
 }
 
+/* A clone that starts while its original is silent looks like a move. Once the clone has taken
+ * part, the original is the older copy, and its address is not the member's any more. */
+static void follow_clone(const struct computer *clone)
+{
+    struct simulation *simulation = clone->simulation;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        struct computer *original = &simulation->computers[i];
+        if (original == clone || strcmp(original->name, clone->name) != 0) continue;
+        if (ledger_held(clone) <= ledger_held(original) &&
+            clone->disk.log.term <= original->disk.log.term)
+            continue;
+        original->is_odd = original->has_moved = true;
+    }
+}
+
 static enum exception why_lost(const struct simulation *simulation, uint64_t index)
 {
     const struct ledger *ledger = simulation->ledger;
@@ -209,12 +226,35 @@ static void take_entries(struct simulation *simulation, const struct raft *raft)
     if (simulation->complaint[0] == '\0') ledger->excuse = NO_EXCEPTION;
 }
 
+static bool is_foreign(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    return memcmp(ledger->cluster, computer->dir.cluster, sizeof ledger->cluster) != 0;
+}
+
+/* Returns false if an emptied node has begun another cluster. */
+static bool follow_cluster(const struct computer *computer)
+{
+    struct simulation *simulation = computer->simulation;
+    struct ledger *ledger = simulation->ledger;
+    if (!is_foreign(computer)) return true;
+    if (ledger->events == 0 && ledger->lost_from == 1) ledger_new_cluster(simulation);
+    if (ledger->committed == 0) {
+        memcpy(ledger->cluster, computer->dir.cluster, sizeof ledger->cluster);
+        return true;
+    }
+    if (simulation->complaint[0] == '\0') ledger->excuse = why_lost(simulation, 1);
+    return false;
+}
+
 void ledger_turn(struct computer *computer)
 {
     struct simulation *simulation = computer->simulation;
     struct ledger *ledger = simulation->ledger;
     const struct raft *raft = raft_of(computer);
     if (ledger == NULL || raft == NULL || simulation->schedule.is_halted) return;
+    if (!follow_cluster(computer)) return;
+    if (computer->is_clone) follow_clone(computer);
     uint64_t last = raft->commit_index < ledger->committed ? raft->commit_index : ledger->committed;
     uint64_t lacking =
         first_lacking(ledger, raft, raft->state == RAFT_LEADER ? ledger->committed : last);
@@ -264,11 +304,29 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
         /* Without cluster.heal, a node does not use an older disk. */
         bool is_refused = !simulation->may_heal && simulation->ledger->lapses[i].is_open &&
                           !computer->process.is_running;
-        if (computer->is_clone || is_refused || !is_usable(computer)) continue;
+        /* A healed node has no vote until it has received the list with its new id. */
+        bool is_too_new = raft_of(computer) != NULL && computer->dir.rejoin.step != REJOIN_NONE &&
+                          ledger_held(computer) < computer->dir.joined;
+        if (computer->is_clone || is_refused || is_too_new || !is_usable(computer)) continue;
         for (size_t k = 0; k < count; k++)
             usable += voters[k] == computer->disk.log.id;
     }
     return 2 * usable > count;
+}
+
+/* A voter needs commands, which need a leader. But another node cannot tell its own boot, move or
+ * copy from a loss until it has heard that voter. */
+static bool is_wait_unanswered(const struct simulation *simulation)
+{
+    size_t silent = 0, certain = 0;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *computer = &simulation->computers[i];
+        if (raft_of(computer) != NULL && is_voter(computer))
+            certain += !node_is_in_doubt(computer->node);
+        else if (computer->is_member && computer->is_odd)
+            silent += !simulation->may_heal || computer->has_moved;
+    }
+    return silent > 0 && 2 * certain <= simulation->ledger->voters_count;
 }
 
 enum exception ledger_why_stuck(struct simulation *simulation)
@@ -283,5 +341,7 @@ enum exception ledger_why_stuck(struct simulation *simulation)
         if (raft == NULL || raft->configuration_uncommitted_index <= ledger->voters_index) continue;
         if (!has_majority(simulation, voters, list_voters(raft, voters))) return MAJORITY_LOST;
     }
+    if (is_wait_unanswered(simulation)) return WAIT_UNANSWERED;
+    if (bad_events_lack_a_copy(simulation)) return EVENT_DESTROYED;
     return known_file_is_destroyed(simulation) ? FILE_DESTROYED : NO_EXCEPTION;
 }

@@ -3,20 +3,22 @@
  * A node that commits another entry or applies another event in the same place has broken a
  * promise, and the run ends there. It fails, unless the ledger shows one of the exceptions below,
  * in which no design can keep that promise. The ledger decides that from the disks, the lines and
- * the settings, never from what a node says about itself.
+ * the settings.
  *
  * In a simulation without a ledger, these functions do nothing.
  */
 #pragma once
 #include "computer.h"
 
-#define EXCEPTION_TABLE(X)                                                  \
-    X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")      \
-    X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")       \
-    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")          \
-    X(ONLY_VOTER, "loss: a copy of an only voter met no witness")           \
-    X(FILE_DESTROYED, "loss: no voter's disk had a file any more")          \
-    X(MAJORITY_LOST, "stop: half of the voters or more had no usable data") \
+#define EXCEPTION_TABLE(X)                                                        \
+    X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")            \
+    X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")             \
+    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")                \
+    X(ONLY_VOTER, "loss: a copy of an only voter met no witness")                 \
+    X(FILE_DESTROYED, "loss: no voter's disk had a file any more")                \
+    X(EVENT_DESTROYED, "loss: every copy of an event had a bad bit")              \
+    X(MAJORITY_LOST, "stop: half of the voters or more had no usable data")       \
+    X(WAIT_UNANSWERED, "stop: a node waited to hear a voter that could not heal") \
     X(NEW_ADDRESS, "commands: a node lost data and changed its address at once")
 
 #define EXCEPTION_ENUM(name, words) name,
@@ -34,6 +36,7 @@ struct lapse { /* a computer runs on an older disk, and has not caught up since 
 };
 
 struct ledger {
+    uint8_t cluster[16];
     raft_term *terms; /* of the committed entries, by index; 0: unknown */
     uint64_t committed;
     struct checker_line *lines; /* the events */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cluster/node_state.h"
 
 enum { STEP_MS = 100, PATIENCE_MS = 10 * 1000, JOIN_MS = 1500 };
 
@@ -203,6 +204,16 @@ static bool may_help(struct simulation *simulation, const struct computer *compu
     return true;
 }
 
+/* The members that a new node asks may have moved. Each start writes its `join` line anew. */
+static void correct_join_line(const struct simulation *simulation, struct computer *computer)
+{
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (other->is_listed && strstr(computer->join, other->address) != NULL) return;
+    }
+    computer_stop(computer);
+}
+
 /* An earlier request may have failed, or a removal may have been done although nobody heard. */
 static void ask_again(struct simulation *simulation, struct computer *computer)
 {
@@ -212,6 +223,7 @@ static void ask_again(struct simulation *simulation, struct computer *computer)
     if (!computer->is_wanted || is_settled || now_ms < computer->ask_ms) return;
     if (!may_help(simulation, computer)) return;
     computer->ask_ms = now_ms + JOIN_MS;
+    if (!computer->is_listed && computer->joins) correct_join_line(simulation, computer);
     enum change_kind kind = computer->is_listed ? CHANGE_PROMOTE : CHANGE_ADD;
     operator_ask(simulation, is_old ? CHANGE_REMOVE : kind, computer->place);
 }
@@ -230,6 +242,7 @@ static void forget_oddness(struct computer *computer)
 static bool is_known_to_all(const struct computer *moved)
 {
     struct cluster_status status;
+    if (moved->is_odd || !moved->process.is_running || node_is_in_doubt(moved->node)) return false;
     for (unsigned i = 0; i < moved->simulation->count; i++) {
         struct computer *other = &moved->simulation->computers[i];
         bool knows = false;

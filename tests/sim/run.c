@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "bad_events.h"
 #include "base/mem.h"
 #include "checker_files.h"
 #include "checker_states.h"
@@ -35,6 +36,7 @@ enum {
     HEAL_PERCENT = 88,
     IMAGE_PERCENT = 30,
     INTERRUPT_PERCENT = 40,
+    PATROL_MS = 2500, /* until a node has checked a short history */
     COLLECT_MS = 1000,
     UPLOAD_STAYS_MS = 3600 * 1000 /* at most, after its last piece */
 };
@@ -215,7 +217,8 @@ static void judge_until(struct simulation *simulation, enum exception exception,
 static void judge(struct simulation *simulation, bool is_finished, struct run_result *result)
 {
     struct errmsg errmsg;
-    for (unsigned i = 0; i < simulation->count; i++)
+    if (is_finished) bad_events_check(simulation);
+    for (unsigned i = 0; i < simulation->count && is_finished; i++)
         if (simulation->computers[i].is_member) computer_tell_history(&simulation->computers[i]);
     bool is_good = checker_run(simulation->checker, &result->report);
     bool has_complaint = simulation->complaint[0] != '\0';
@@ -250,7 +253,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         bool is_double = draw_chance(schedule, 30);
         simulation->interruptions_left = draw_chance(schedule, INTERRUPT_PERCENT) ? 3 : 0;
         for (unsigned k = 0; k <= (unsigned)is_double; k++) {
-            enum fault_kind kind = (enum fault_kind)draw(schedule, FAULTS);
+            enum fault_kind kind = fault_draw(simulation);
             if (k > 0) simulation_run(simulation, draw_between(schedule, 50, 1500));
             result->kinds[kind]++;
             result->faults++;
@@ -267,6 +270,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         if (i + 1 < count) simulation_run(simulation, draw_between(schedule, 100, 2500));
         if (i + 1 == count || draw_chance(schedule, 70)) data_faults_end_clone(simulation);
     }
+    if (simulation->has_bad_events) simulation_run(simulation, PATROL_MS);
 }
 
 /* In some runs all data is lost once. A backup that was made at rest has every message. */

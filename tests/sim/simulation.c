@@ -107,6 +107,7 @@ unsigned simulation_clone(struct simulation *simulation, unsigned original)
     const struct computer *from = &simulation->computers[original];
     struct computer *clone = spare_computer(simulation);
     memcpy(clone->name, from->name, sizeof clone->name);
+    clone->had_bad_event = from->had_bad_event;
     clone->joins = from->joins;
     directory_save(&clone->copy, from->path, &from->disk.log, true);
     clone->copy.lost_id = from->lost_id;
@@ -122,7 +123,9 @@ unsigned simulation_leader(struct simulation *simulation)
     uint64_t term = 0;
     for (unsigned i = 0; i < simulation->count; i++) {
         struct cluster_status status;
-        if (!computer_status(&simulation->computers[i], &status)) continue;
+        struct computer *computer = &simulation->computers[i];
+        if (!computer->process.is_running || computer->node->raft.state != RAFT_LEADER) continue;
+        computer_status(computer, &status);
         if (!status.is_leader || status.term <= term) continue;
         term = status.term;
         leader = i;

@@ -76,6 +76,7 @@ struct simulation {
     bool is_lost;            /* at some time all data is lost, and a backup is restored */
     bool has_accounts;       /* the operator enables accounts after some commands */
     bool has_files;          /* nodes run cluster/files/files.h */
+    bool has_bad_events;     /* some store has had a bad bit */
     int64_t uploads_from_ms; /* no upload began before this wall time; 0: clients upload nothing */
     int64_t passed_ms;       /* all wall clocks have jumped by this much */
     uint64_t format_ms;      /* when the operator may ask again for the newest data format */

@@ -1,0 +1,12 @@
+/* Bad bits in single events of a node's store, and the checks that they were repaired. */
+#pragma once
+#include "simulation.h"
+
+/* Flips a bit of this event at a running node. Returns false if the node cannot read the event. */
+bool bad_events_flip(struct computer *victim, uint64_t number);
+/* The random fault. */
+void bad_events_strike(struct computer *victim);
+/* Is some event damaged on every voter that has it? */
+bool bad_events_lack_a_copy(struct simulation *simulation);
+/* Call it at rest. Complains if a store is still damaged, or has an erased text again. */
+void bad_events_check(struct simulation *simulation);
