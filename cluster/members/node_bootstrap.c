@@ -291,7 +291,6 @@ static void mark_forming(struct node *node)
 
 void node_bootstrap_too_late(const struct node *node, const char *formed)
 {
-    if (node->options.may_heal) return; /* a member's response begins that: node_rejoin.h */
     node_fatal_data(
         node,
         "%s is a member of a cluster that has formed already, but %s is empty. A member "
@@ -305,6 +304,7 @@ bool node_bootstrap_step(struct node *node)
     const struct data_dir *dir = node->options.dir;
     const char *waits_for;
     struct errmsg errmsg;
+    if (node->founding.founders_count == 1 && node_may_be_emptied(node)) return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         others[i] = (struct bootstrap_peer){.name = other->name,
@@ -319,7 +319,9 @@ bool node_bootstrap_step(struct node *node)
         mark_forming(node);
         step = bootstrap_decide(dir->state, others, node->heartbeats.count, &waits_for);
     }
-    if (step == BOOTSTRAP_TOO_LATE) node_bootstrap_too_late(node, waits_for);
+    /* To heal, the node needs a response from that member (node_rejoin.h). */
+    if (step == BOOTSTRAP_TOO_LATE && !node->options.may_heal)
+        node_bootstrap_too_late(node, waits_for);
     if (step != BOOTSTRAP_NOW) return false;
     if (node_bind_store(node, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
     return true;

@@ -8,8 +8,8 @@
  *   1. If all others are EMPTY or FORMING, the node marks its directory FORMING.
  *   2. If all others are FORMING, or one is FORMED, it bootstraps raft and marks its directory
  *      FORMED.
- *   3. If its directory is EMPTY and another is FORMED, the node is too late. It ends and explains
- *      why.
+ *   3. If its directory is EMPTY and another is FORMED, the node is too late. It joins again
+ *      under a new id (node_rejoin.h).
  *
  * A node that ends between steps 1 and 2 continues there. Only answers to this run of the process
  * count.

@@ -4,16 +4,17 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
 enum {
     DELAY_DOUBLINGS_MAX = 9, /* of one second */
     REPORTED_MS = 7 * 24 * 3600 * 1000,
+    TO_BE_ASKED_MS = 2000, /* members dial a silent one every second */
     LOOK_EVERY_MS = 1000
 };
 
@@ -44,20 +45,16 @@ static void add_voter(char voters[REJOIN_VOTERS_SIZE], const char *self)
     snprintf(voters + len, REJOIN_VOTERS_SIZE - len, "%.*s ", ADDRESS_MAX, self_address(self));
 }
 
-/* Returns the member with this node's name and address, or NULL. Adds the other voters. */
-static const struct listed_member *find_self(const struct node *node,
-                                             const struct membership_response *response,
-                                             char voters[REJOIN_VOTERS_SIZE])
+/* Writes the addresses of the other voters. */
+static void list_voters(char voters[REJOIN_VOTERS_SIZE], const struct node *node,
+                        const struct membership_response *response)
 {
-    const struct listed_member *self = NULL;
+    voters[0] = '\0';
     for (size_t i = 0; i < response->members_count; i++) {
         const struct listed_member *member = &response->members[i];
-        if (strcmp(member->self, node->self) == 0)
-            self = member;
-        else if (member->role == RAFT_VOTER)
+        if (member->role == RAFT_VOTER && strcmp(member->self, node->self) != 0)
             add_voter(voters, member->self);
     }
-    return self;
 }
 
 /* A first server has neither `peers` nor `join`, so it may have begun a cluster of its own. */
@@ -74,17 +71,15 @@ static bool has_nothing(const struct node *node, const struct membership_respons
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response)
 {
     struct rejoin *rejoin = &node->options.dir->rejoin;
-    struct former_life former = {.id = 0};
     if (!node->options.may_heal || rejoin->step != REJOIN_NONE || response->index == 0 ||
         strcmp(response->cluster_name, node->options.cluster_name) != 0)
         return false;
-    const struct listed_member *self = find_self(node, response, former.voters);
-    if (self == NULL || !has_nothing(node, response)) return false;
-    if (former.voters[0] == '\0')
+    if (!membership_lists(response, node->self) || !has_nothing(node, response)) return false;
+    rejoin->former = (struct former_life){.id = 0};
+    memcpy(rejoin->former.cluster, response->cluster, sizeof response->cluster);
+    list_voters(rejoin->former.voters, node, response);
+    if (rejoin->former.voters[0] == '\0')
         node_fatal_data(node, "%s is empty, but this node was the only voter", rejoin->path);
-    memcpy(former.cluster, response->cluster, sizeof former.cluster);
-    rejoin->former = former;
-    rejoin->was_standby = self->role != RAFT_VOTER;
     begin(node, true, "its data directory was empty");
     return true;
 }
@@ -116,18 +111,26 @@ void node_rejoin_admitted(struct node *node, const struct membership_response *a
     struct errmsg errmsg;
     rejoin->step = REJOIN_ADMITTED;
     rejoin->joined = admission->index;
-    rejoin->former.voters[0] = '\0';
-    (void)find_self(node, admission, rejoin->former.voters);
+    list_voters(rejoin->former.voters, node, admission);
     memcpy(rejoin->former.cluster, admission->cluster, sizeof admission->cluster);
     if (rejoin_save(rejoin, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
     log_info("let in again", "index=%" PRIu64, admission->index);
     node_restart(node);
 }
 
+bool node_may_be_emptied(const struct node *node)
+{
+    const struct node_options *options = &node->options;
+    bool may_have_grown = options->boot_wait_ms > 0 && !dial_error_is_loopback(options->advertise);
+    return options->may_heal && options->dir->state == DATA_DIR_EMPTY &&
+           (options->peers_count > 1 || may_have_grown) &&
+           clock_ms() - node->started_ms < TO_BE_ASKED_MS;
+}
+
 bool node_is_rejoining(const struct node *node)
 {
-    return node->is_silent || node_former_life(node) != NULL ||
-           node->options.dir->rejoin.step == REJOIN_FETCHES;
+    return node->is_silent || node_former_life(node) != NULL || node_may_be_emptied(node) ||
+           (node->options.dir->rejoin.step == REJOIN_FETCHES && !node_has_been_ready(node));
 }
 
 /* ---- as a member ---- */
@@ -138,43 +141,39 @@ static bool remember(struct node *node)
     struct rejoin *rejoin = &node->options.dir->rejoin;
     struct former_life *former = &rejoin->former;
     const struct chat *chat = node->options.chat;
-    char voters[REJOIN_VOTERS_SIZE] = "", self[SELF_SIZE];
+    char voters[REJOIN_VOTERS_SIZE] = "";
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        snprintf(self, sizeof self, "%s=%s", other->name, other->address);
-        if (node_votes(node, other->id)) add_voter(voters, self);
+        if (node_votes(node, other->id)) add_voter(voters, other->address);
     }
-    bool is_standby =
-        rejoin->step == REJOIN_NONE ? !node_votes(node, node->id) : rejoin->was_standby;
     bool has_others = voters[0] != '\0', is_possible = node->options.may_heal && has_others;
     /* One event is enough to tell this history from that of an earlier founding. */
-    bool is_changed = strcmp(voters, former->voters) != 0 || is_standby != rejoin->was_standby ||
+    bool is_changed = strcmp(voters, former->voters) != 0 ||
                       (rejoin->is_possible && !is_possible) ||
                       (has_others && former->number == 0 && chat->number > 0);
     rejoin_follow_version(node->options.dir);
     memcpy(former->voters, voters, sizeof voters);
     former->number = chat->number;
     former->digest = chat->digest;
-    rejoin->was_standby = is_standby;
     rejoin->is_possible = is_possible;
     return is_changed;
 }
 
-/* Returns true after a step. */
-static bool advance(struct node *node)
+/* Returns true if a healing has just ended. With REJOIN_ASKS, cluster.heal is off, and somebody has
+ * repaired the old data. */
+static bool finish(struct node *node)
 {
     struct rejoin *rejoin = &node->options.dir->rejoin;
-    enum rejoin_step step = rejoin->step;
-    if (step == REJOIN_NONE || !node_has_been_ready(node)) return false;
-    if (step == REJOIN_ASKS) { /* cluster.heal is off, and somebody has repaired the old data */
-        rejoin->step = REJOIN_NONE;
-    } else if (step == REJOIN_FETCHES) {
-        rejoin->step = REJOIN_FOLLOWS;
-    } else if (rejoin->was_standby || node_votes(node, node->id)) {
-        rejoin->step = REJOIN_NONE;
-        rejoin->done_at_ms = clock_wall_ms();
-    }
-    return rejoin->step != step;
+    uint64_t *goal = &node->rejoining.goal;
+    if (rejoin->step == REJOIN_NONE || !node_has_been_ready(node)) return false;
+    if (*goal == 0) *goal = node->options.chat->number;
+    uint64_t with_files = node_files_newest(node);
+    if (with_files > *goal) with_files = *goal;
+    if (node->guard.durable < *goal || files_status_lacks(&node->files.own, with_files))
+        return false;
+    rejoin->done_at_ms = rejoin->step == REJOIN_ASKS ? 0 : clock_wall_ms();
+    rejoin->step = REJOIN_NONE;
+    return true;
 }
 
 /* Writes to a deleted file succeed, so nothing else would notice before the next start. */
@@ -194,9 +193,8 @@ static void keep_up(struct node *node, uint64_t now_ms)
 {
     struct data_dir *dir = node->options.dir;
     struct rejoining *rejoining = &node->rejoining;
-    bool has_stepped = advance(node), is_changed = remember(node) || has_stepped;
+    bool has_ended = finish(node), is_changed = remember(node) || has_ended;
     bool is_time = is_due(&rejoining->looked_ms, now_ms, LOOK_EVERY_MS);
-    if (has_stepped) node_changed(node);
     /* On a full disk, these writes wait until there is room. */
     if (is_changed || (is_time && rejoining->is_unsaved))
         rejoining->is_unsaved = rejoin_save(&dir->rejoin, NULL) != 0;
@@ -217,10 +215,9 @@ static void report(struct node *node, const char *note)
         node_healing(node, cause, HEALING_WAITS,
                      "It waits for a majority to admit it again. Found: %s.%s%s", rejoin->reason,
                      note[0] == '\0' ? "" : " Last answer: ", note);
-    } else if (rejoin->step >= REJOIN_FETCHES) {
+    } else if (rejoin->step == REJOIN_FETCHES) {
         node_healing(node, cause, HEALING_REPAIRS,
-                     "It has joined again, and votes once it has the history and all files. "
-                     "Found: %s.",
+                     "It has joined again, and fetches the history and the files. Found: %s.",
                      rejoin->reason);
     } else if (rejoin->done_at_ms != 0) {
         bool is_recent = llabs(clock_wall_ms() - rejoin->done_at_ms) < REPORTED_MS;

@@ -4,7 +4,7 @@
  *   1. The node falls silent, and its owner starts it again with an empty store.
  *   2. It asks the members to replace its former id (node_join.h). The old data is untouched.
  *   3. Once a majority has admitted it, its owner starts it again, without the old data.
- *   4. It catches up like any new member, and gets its vote back.
+ *   4. It catches up like a member that was away for long.
  *
  * store/rejoin.h keeps the step on disk. For the domain thread.
  */
@@ -14,9 +14,10 @@
 
 struct node;
 
-struct rejoining { /* only node_rejoin.c changes it */
-    uint64_t looked_ms;
-    bool is_unsaved; /* REJOIN could not be written */
+struct rejoining {      /* only node_rejoin.c changes it */
+    uint64_t looked_ms; /* when it last looked for deleted files */
+    uint64_t goal;      /* the newest event when it had caught up; 0: it has not */
+    bool is_unsaved;    /* REJOIN could not be written */
 };
 
 /* This node's data cannot be used. Begins to heal and returns. If cluster.heal is off, or no other
@@ -24,6 +25,8 @@ struct rejoining { /* only node_rejoin.c changes it */
  * cluster's: that may have the only copy of some messages. */
 __attribute__((format(printf, 2, 3))) void node_damaged(struct node *node, const char *format, ...);
 
+/* Is its directory new, and has a cluster not had the time yet to claim this node? */
+bool node_may_be_emptied(const struct node *node);
 /* Call it with each response. If this node's directory is new, but the response lists its name and
  * address, begins to heal and returns true. */
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response);
@@ -34,7 +37,7 @@ const struct former_life *node_former_life(const struct node *node);
 bool node_rejoin_is_delayed(const struct node *node);
 /* A committed list of members has the new id. The node starts again, so raft must not begin. */
 void node_rejoin_admitted(struct node *node, const struct membership_response *admission);
-/* Has it lost its history, and not got all of it back yet? Then it must serve no chat. */
+/* May it lack a part of the history that it has had? Then it must serve no chat. */
 bool node_is_rejoining(const struct node *node);
 
 /* `note` is that of node_join_note. */

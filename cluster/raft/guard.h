@@ -65,6 +65,9 @@ struct guard_handler {
      * it exists; NULL means a snapshot, which leaves nothing behind. Returns true if the disk has
      * no room for it. */
     bool (*on_retry)(void *owner, const char *file);
+    /* Gets a snapshot that was read for a follower, or NULL if that has failed. Returns true if the
+     * node sends nothing any more; otherwise a failure is fatal. May be NULL. */
+    bool (*on_snapshot_read)(void *owner, const struct raft_snapshot *snapshot);
     /* Returns false to drop a message before raft sees it. */
     bool (*may_receive)(void *owner, const struct raft_message *message);
     /* Returns true to stop raft's timers. The only voter then leads in name only. */

@@ -146,7 +146,12 @@ static void on_got(struct raft_io_snapshot_get *request, struct raft_snapshot *s
 {
     struct guard_get get = *(struct guard_get *)request->data;
     bool is_closing = get.guard->raft->legacy.closing;
-    if (status != 0 && !is_closing) fatal(get.guard, "the snapshot could not be read", status);
+    const struct guard_handler *handler = &get.guard->handler;
+    if (status == 0 && snapshot == NULL) status = RAFT_NOTFOUND;
+    bool is_handled =
+        is_closing || (handler->on_snapshot_read != NULL &&
+                       handler->on_snapshot_read(handler->owner, status == 0 ? snapshot : NULL));
+    if (status != 0 && !is_handled) fatal(get.guard, "the snapshot could not be read", status);
     mem_free(request->data);
     get.on_got(get.original, status == 0 ? snapshot : no_snapshot(), 0);
 }

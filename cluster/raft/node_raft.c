@@ -50,6 +50,20 @@ static bool on_retry(void *owner, const char *file)
     return !has_room;
 }
 
+/* No follower may get a damaged snapshot. The next start finds out whether the damage lasts. */
+static bool on_snapshot_read(void *owner, const struct raft_snapshot *snapshot)
+{
+    struct node *node = owner;
+    struct manifest manifest;
+    struct slice bytes = {NULL, 0};
+    if (snapshot != NULL) bytes = slice_make(snapshot->bufs[0].base, snapshot->bufs[0].len);
+    if (node->options.dir->rejoin.is_possible && manifest_decode(&manifest, bytes, NULL) != 0) {
+        log_error("the snapshot could not be read", "note=\"this node checks its files\"");
+        node_restart(node);
+    }
+    return node->is_silent;
+}
+
 static bool may_receive(void *owner, const struct raft_message *message)
 {
     const struct node *node = owner;
@@ -253,6 +267,7 @@ static bool open_raft(struct node *node, const char *path)
                                                 .on_change = on_guard_change,
                                                 .on_retry = on_retry,
                                                 .is_held = node_is_held,
+                                                .on_snapshot_read = on_snapshot_read,
                                                 .may_receive = may_receive};
     const struct fsm_handler fsm_handler = {.owner = node,
                                             .on_event = on_event,

@@ -34,7 +34,6 @@ int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
     wire_put_text(&bytes, slice_from(rejoin->node));
     wire_put_u8(&bytes, rejoin->is_private);
     wire_put_u8(&bytes, rejoin->was_empty);
-    wire_put_u8(&bytes, rejoin->was_standby);
     wire_put_u64(&bytes, rejoin->new_id);
     wire_put_u64(&bytes, rejoin->joined);
     wire_put_u32(&bytes, rejoin->repeats);
@@ -69,13 +68,12 @@ static int load(struct data_dir *dir, struct errmsg *errmsg)
     wire_to_string(&wire, wire_get_text(&wire), rejoin->node, sizeof rejoin->node);
     rejoin->is_private = wire_get_u8(&wire) != 0;
     rejoin->was_empty = wire_get_u8(&wire) != 0;
-    rejoin->was_standby = wire_get_u8(&wire) != 0;
     rejoin->new_id = wire_get_u64(&wire);
     rejoin->joined = wire_get_u64(&wire);
     rejoin->repeats = wire_get_u32(&wire);
     rejoin->done_at_ms = (int64_t)wire_get_u64(&wire);
     wire_to_string(&wire, wire_get_text(&wire), rejoin->reason, sizeof rejoin->reason);
-    return wire.failed || rejoin->step > REJOIN_FOLLOWS ? ERR_FORMAT : 0;
+    return wire.failed || rejoin->step > REJOIN_FETCHES ? ERR_FORMAT : 0;
 }
 
 /* ---- deleting ---- */
@@ -84,7 +82,8 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
 {
     (void)status;
     (void)at;
-    return remove(path) == 0 || kind == FTW_DP ? 0 : -1;
+    if (kind != FTW_DP && kind != FTW_DNR) return unlink(path);
+    return rmdir(path) == 0 ? 0 : file_sync_directory(path, NULL);
 }
 
 /* `names` are separated by spaces. "NAME/." only empties a folder, which may be a mount point or
@@ -97,7 +96,6 @@ static int remove_all(const struct rejoin *rejoin, const char *names, struct err
         snprintf(path, sizeof path, "%s/%.*s", rejoin->path, (int)name.len, name.at);
         if (nftw(path, remove_one, 4, FTW_DEPTH | FTW_PHYS) != 0 && errno != ENOENT)
             return errmsg_fail(errmsg, ERR_IO, "cannot delete %s: %s", path, strerror(errno));
-        if (access(path, F_OK) == 0 && file_sync_directory(path, errmsg) != 0) return ERR_IO;
     }
     return file_sync_directory(rejoin->path, errmsg);
 }
@@ -116,8 +114,7 @@ int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct
     rejoin->step = REJOIN_ASKS;
     rejoin->was_empty = is_empty;
     snprintf(rejoin->reason, sizeof rejoin->reason, "%s", reason);
-    for (rejoin->new_id = 0; rejoin->new_id == 0;)
-        crypto_random(&rejoin->new_id, sizeof rejoin->new_id);
+    rejoin->new_id = 0;
     (void)file_make_directory(rejoin->path); /* it may have been deleted just now */
     int rv = rejoin_save(rejoin, errmsg);
     /* It was written before the node knew that it is a member. */
@@ -165,11 +162,14 @@ static void take_new_id(struct data_dir *dir)
 static int step_aside(struct data_dir *dir, struct errmsg *errmsg)
 {
     if (!dir->rejoin.was_empty) look_at_history(dir);
+    /* Another one at each start: if this disk is an old image, an earlier one may have voted. */
+    while (dir->rejoin.new_id == 0)
+        crypto_random(&dir->rejoin.new_id, sizeof dir->rejoin.new_id);
     take_new_id(dir);
     int len = snprintf(dir->path, sizeof dir->path, "%s/rejoining", dir->rejoin.path);
     if (len >= (int)sizeof dir->path)
         return errmsg_fail(errmsg, ERR_CONFIG, "the path of the data directory is too long");
-    if (file_make_directory(dir->path) == 0) return 0;
+    if (file_make_directory(dir->path) == 0 || errno == EEXIST) return 0;
     return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", dir->path, strerror(errno));
 }
 
@@ -190,7 +190,7 @@ static bool has_file(const struct data_dir *dir, const char *name)
 {
     char path[PATH_SIZE];
     data_dir_path(dir, name, path, sizeof path);
-    return access(path, F_OK) == 0;
+    return access(path, F_OK) == 0 || errno != ENOENT;
 }
 
 /* REJOIN may be from before `livetea recover`, or from before the node was removed. */
@@ -214,10 +214,10 @@ static int resume(struct data_dir *dir, bool may_heal, struct errmsg *errmsg)
 {
     struct rejoin *rejoin = &dir->rejoin;
     int rv = has_file(dir, "rejoining") ? remove_all(rejoin, "rejoining", errmsg) : 0;
-    if (rv == 0 && rejoin->step == REJOIN_ADMITTED && dir->raft_id != rejoin->new_id)
-        rv = replace_data(dir, errmsg);
-    if (rv != 0 || (rejoin->step != REJOIN_ASKS && rejoin->step != REJOIN_ADMITTED)) return rv;
-    if (dir->raft_id != rejoin->new_id) return may_heal ? step_aside(dir, errmsg) : 0;
+    if (rv == 0 && rejoin->step == REJOIN_ASKS && may_heal) return step_aside(dir, errmsg);
+    if (rv != 0 || rejoin->step != REJOIN_ADMITTED) return rv;
+    if (dir->raft_id != rejoin->new_id) rv = replace_data(dir, errmsg);
+    if (rv != 0) return rv;
     rejoin->step = REJOIN_FETCHES;
     rejoin->former.id = rejoin->new_id;
     return rejoin_save(rejoin, errmsg);

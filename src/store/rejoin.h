@@ -3,8 +3,7 @@
  *
  *   ASKS      The old data stays as it is. The node runs in the empty folder `rejoining`.
  *   ADMITTED  The next start deletes the old data, and writes a new VERSION.
- *   FETCHES   The node is a new member, and has not caught up yet.
- *   FOLLOWS   It has caught up, and waits for its vote.
+ *   FETCHES   The node is a new member, and does not have all events and files on disk yet.
  *
  * A healthy member keeps the file, too: it says whom to ask when VERSION or raft's log is lost.
  * Only one thread at a time may call these functions.
@@ -18,7 +17,7 @@
 
 struct data_dir;
 
-enum rejoin_step { REJOIN_NONE, REJOIN_ASKS, REJOIN_ADMITTED, REJOIN_FETCHES, REJOIN_FOLLOWS };
+enum rejoin_step { REJOIN_NONE, REJOIN_ASKS, REJOIN_ADMITTED, REJOIN_FETCHES };
 enum { REJOIN_REASON_MAX = 240, REJOIN_VOTERS_SIZE = MEMBERS_MAX * (ADDRESS_MAX + 1) + 1 };
 
 struct former_life { /* the member that the directory belongs to; zeros mean unknown */
@@ -39,7 +38,7 @@ struct rejoin {
     struct former_life former;
     char node[NODE_NAME_MAX + 1];
     bool is_private;
-    bool was_empty, was_standby;
+    bool was_empty;
     uint64_t new_id, joined; /* for the new VERSION */
     uint32_t repeats;        /* earlier healings, each within a day of the next */
     int64_t done_at_ms;      /* when the last healing ended; 0: never */

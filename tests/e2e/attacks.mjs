@@ -12,6 +12,7 @@ import { attribute, tags, textOf } from '../lib/html.mjs';
 import { cookieOf, json, postJson, raw, request, statusOf } from '../lib/http.mjs';
 import { Page, Refused, Socket, View, topic, visit } from '../lib/phoenix.mjs';
 import { RawSocket, TEXT, frame } from '../lib/raw_socket.mjs';
+import { editVersion } from '../lib/version_file.mjs';
 import { deadline, slow, until, within } from '../lib/wait.mjs';
 
 let cluster, node;
@@ -141,8 +142,7 @@ describe('identity', () => {
     assert.equal((await request(`${tea.url}/metrics`, { headers: { via: 'x' } })).status, 401);
     assert.match(tea.log(), /only this machine may read .*http\.inside/);
     assert.equal(await tea.stop(), 0);
-    const version = path.join(tea.dataDir, 'VERSION');
-    fs.writeFileSync(version, fs.readFileSync(version, 'utf8').replace('private 1\n', ''));
+    editVersion(tea, text => text.replace('private 1\n', ''));
     tea.start();
     await tea.ready();
     assert.equal((await request(`${tea.url}/metrics`, { headers: { via: 'x' } })).status, 200);

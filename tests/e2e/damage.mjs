@@ -1,5 +1,6 @@
 // Each test damages files of a stopped node and starts it. The node ends with exit status 3 and
 // explains the damage and the repair, or it repairs itself. It never serves damaged data.
+// cluster.heal is off here; rejoin.mjs has the default.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,6 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster, differences, run } from '../lib/cluster.mjs';
 import { request } from '../lib/http.mjs';
 import { onlyInAll } from '../lib/scope.mjs';
+import { editVersion } from '../lib/version_file.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const say = (node, room, text) => node.say(room, text, { sender: 'Maja' });
@@ -24,7 +26,6 @@ const garbage = (file, from = 0, to = Infinity) => {
   fs.writeFileSync(file, bytes);
 };
 const cut = (file, size) => fs.truncateSync(file, size < 0 ? fs.statSync(file).size + size : size);
-const lines = (file, change) => fs.writeFileSync(file, change(fs.readFileSync(file, 'utf8')));
 
 const pageSize = 4096;
 /* Returns the offsets of the pages in data.mdb that have this kind: 1 branch, 2 leaf. */
@@ -86,7 +87,8 @@ describe('P12: a damaged node', () => {
   };
 
   before(async () => {
-    cluster = await Cluster.start({ nodes: 3, options: ['--store-keep-log', '64', '--chat-rate', '0'] });
+    cluster = await Cluster.start({ nodes: 3, options: ['--store-keep-log', '64', '--chat-rate', '0',
+      '--cluster-heal', 'false'] });
     three = cluster.nodes[2];
     pristine = path.join(cluster.dir, 'pristine');
     raft = path.join(three.dataDir, 'raft');
@@ -190,9 +192,9 @@ describe('P12: a damaged node', () => {
   refused('VERSION that is cut', () => cut(version(), 20), /VERSION is damaged/);
   refused('VERSION that is empty', () => cut(version(), 0), /VERSION is damaged/);
   refused('VERSION that is missing', () => fs.rmSync(version()), /no VERSION but is not empty/, { words: null });
-  refused('a newer format', () => lines(version(), text => text.replace(/format \d+/, 'format 7')), /format 7, made by a newer/, { words: null });
-  refused('another node\'s directory', () => lines(version(), text => text.replace('tea-3', 'tea-1')), /belongs to node tea-1/, { words: null });
-  refused('another cluster\'s VERSION', () => lines(version(), text => text.replace(/cluster ......../, 'cluster 00112233')), /another cluster/, { words: null });
+  refused('a newer format', () => editVersion(three, text => text.replace(/format \d+/, 'format 7')), /format 7, made by a newer/, { words: null });
+  refused('another node\'s directory', () => editVersion(three, text => text.replace('tea-3', 'tea-1')), /belongs to node tea-1/, { words: null });
+  refused('another cluster\'s VERSION', () => editVersion(three, text => text.replace(/cluster ......../, 'cluster 00112233')), /another cluster/, { words: null });
   refused('a secret that is too short', () => {
     fs.writeFileSync(path.join(cluster.dir, 'short'), 'short\n', { mode: 0o600 });
     three.options = (options => () => options().map(word => (word === cluster.secretFile ? path.join(cluster.dir, 'short') : word)))(three.options.bind(three));

@@ -46,7 +46,7 @@ describe('a cluster of three', () => {
     const three = cluster.nodes[2];
     await three.kill();
     fs.rmSync(three.dataDir, { recursive: true });
-    three.start();
+    three.start(['--cluster-heal', 'false']);
     assert.equal(await three.end(), 3, three.logTail());
     assert.match(three.log(), /livetea members remove tea-3/);
     assert.match(three.log(), /cluster\.join/);

@@ -233,7 +233,7 @@ describe('one data directory', () => {
     assert.equal((await say(cluster.nodes[0], 'kept', 'before the wipe')).status, 201);
     await two.kill();
     fs.rmSync(two.dataDir, { recursive: true });
-    two.start();
+    two.start(['--cluster-heal', 'false']);
     assert.equal(await two.end(), 3, two.logTail());
     assert.match(two.log(), /has lost its data must not vote|members (add|remove)|rejoin/);
     // If it was the leader, the others first elect another one and refuse messages until then.
@@ -247,7 +247,7 @@ describe('one data directory', () => {
     await until('it is level', async () => (await three.status()).chat.events === (await one.status()).chat.events);
     assert.equal(await three.stop(), 0);
     fs.writeFileSync(path.join(three.dataDir, 'VERSION'), 'nonsense\n');
-    three.start();
+    three.start(['--cluster-heal', 'false']);
     assert.equal(await three.end(), 3, three.logTail());
     assert.match(three.log(), /VERSION/);
   });

@@ -17,6 +17,7 @@ import { fixtures, fromRelease, historyOf, hooksOption, noOldRelease, programOf 
 import { PageWriters } from '../lib/page_writers.mjs';
 import { askRoom, mustAskRoom, outputOf } from '../lib/requests.mjs';
 import { Guest, ask, must as mustAsk, password, signIn } from '../lib/team.mjs';
+import { editVersion } from '../lib/version_file.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -436,8 +437,7 @@ async function refuses(spoil, sentence) {
 
 describe('data of a later release are refused with exit 3', () => {
   test('a data directory', limit, () => refuses(node => {
-    const file = path.join(node.dataDir, 'VERSION');
-    assert.equal(patch(file, Buffer.from('format 1\n'), Buffer.from('format 9\n')), 1);
+    editVersion(node, text => text.replace('format 1\n', 'format 9\n'));
   }, /has format 9, made by a newer Live Tea; this one reads up to \d/));
 
   test('an event store', limit, () => refuses(node => {

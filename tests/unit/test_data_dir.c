@@ -247,6 +247,28 @@ static void an_invalid_version_is_rejected(void **state)
     assert_non_null(strstr(errmsg.text, "newer"));
 }
 
+static void each_bad_bit_and_each_cut_of_version_is_damage(void **state)
+{
+    (void)state;
+    struct data_dir dir;
+    char file[256], text[256] = "";
+    assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), 0);
+    dir.raft_id = dir.joined = 7;
+    assert_int_equal(data_dir_mark(&dir, DATA_DIR_FORMED, &errmsg), 0);
+    data_dir_close(&dir);
+    data_dir_path(&dir, "VERSION", file, sizeof file);
+    FILE *in = fopen(file, "r");
+    size_t len = fread(text, 1, sizeof text - 1, in);
+    fclose(in);
+    for (size_t i = 0; i < 9 * len; i++) {
+        char was = text[i / 9];
+        text[i / 9] = (char)(i % 9 == 8 ? 0 : was ^ 1 << i % 9);
+        put("VERSION", text);
+        assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), ERR_FORMAT);
+        text[i / 9] = was;
+    }
+}
+
 static void unknown_keys_are_ignored(void **state)
 {
     (void)state;
@@ -360,6 +382,7 @@ int main(void)
         TEST(a_directory_with_other_files_is_rejected),
         TEST(a_directory_that_others_can_read_is_rejected),
         TEST(an_invalid_version_is_rejected),
+        TEST(each_bad_bit_and_each_cut_of_version_is_damage),
         TEST(unknown_keys_are_ignored),
         TEST(the_way_to_join_again_is_reported_with_names_and_paths),
         TEST(files_of_an_interrupted_start_do_no_harm),

@@ -171,6 +171,68 @@ static void files_of_other_programs_stay_unchanged(void **state)
                6);
 }
 
+/* ---- joining again ---- */
+
+static int open_to_heal(struct errmsg *errmsg)
+{
+    struct rejoin_options options = {
+        .path = path, .node = "tea-1", .may_heal = true, .has_others = true};
+    return rejoin_open(&dir, &options, errmsg);
+}
+
+static bool has(const char *name)
+{
+    char file[160];
+    snprintf(file, sizeof file, "%s/%s", path, name);
+    return access(file, F_OK) == 0;
+}
+
+static void with_old_data(void)
+{
+    char command[256];
+    with_a_formed_node();
+    snprintf(command, sizeof command,
+             "cd '%s' && mkdir raft history files && touch raft/a history/a files/a secret", path);
+    assert_int_equal(system(command), 0);
+}
+
+static int heal(struct errmsg *errmsg)
+{
+    int rv = open_to_heal(errmsg);
+    if (rv == 0) rv = rejoin_begin(&dir, false, "a test", errmsg);
+    data_dir_close(&dir);
+    if (rv == 0) rv = open_to_heal(errmsg);
+    dir.rejoin.step = REJOIN_ADMITTED;
+    dir.rejoin.joined = 9;
+    if (rv == 0) rv = rejoin_save(&dir.rejoin, errmsg);
+    data_dir_close(&dir);
+    if (rv == 0) rv = open_to_heal(errmsg);
+    data_dir_close(&dir);
+    return rv;
+}
+
+static void only_an_admitted_node_has_lost_its_old_data(bool is_done)
+{
+    struct errmsg errmsg;
+    assert_int_equal(open_to_heal(&errmsg), 0);
+    bool is_admitted = dir.rejoin.step == REJOIN_FETCHES;
+    assert_true(is_admitted || !is_done);
+    assert_int_equal(dir.raft_id == 77, dir.rejoin.step == REJOIN_NONE);
+    assert_int_equal(dir.joined == 9, is_admitted);
+    assert_int_equal(has("raft/a"), !is_admitted);
+    assert_int_equal(has("history/a"), !is_admitted);
+    assert_true(has("files/a") && has("secret") && dir.is_private);
+    data_dir_close(&dir);
+}
+
+static void a_healing_resumes_after_each_fault(void **state)
+{
+    (void)state;
+    faulty_try(&(struct faulty_trial){"healing", with_old_data, heal,
+                                      only_an_admitted_node_has_lost_its_old_data},
+               60);
+}
+
 /* ---- the event store ---- */
 
 enum { BEFORE = 40, EVENTS = 200 };
@@ -480,6 +542,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_data_directory_survives_each_fault, setup, teardown),
         cmocka_unit_test_setup_teardown(a_version_is_read_whole_or_not_at_all, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_healing_resumes_after_each_fault, setup, teardown),
         cmocka_unit_test_setup_teardown(files_of_other_programs_stay_unchanged, setup, teardown),
         cmocka_unit_test_setup_teardown(an_event_store_survives_each_fault, make_events,
                                         drop_events),
