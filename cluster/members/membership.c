@@ -146,7 +146,8 @@ void membership_judge(struct membership_response *response,
     bool is_new = !cluster_id_is_set(question->cluster);
     if (!is_new && memcmp(question->cluster, response->cluster, sizeof response->cluster) != 0) {
         response->verdict = MEMBERSHIP_FOREIGN;
-        response->members_count = 0; /* do not show our members to another cluster's node */
+        /* Another cluster's node does not get our members, unless it may be an emptied one. */
+        if (!membership_lists(response, question->self)) response->members_count = 0;
         return;
     }
     for (size_t i = 0; i < response->members_count; i++) {

@@ -71,6 +71,11 @@ struct generation { /* of the settings */
     struct buf welcome;
 };
 
+struct damage_msg { /* MSG_DAMAGED */
+    struct msg msg;
+    struct errmsg damage;
+};
+
 struct server {
     const struct config *config;          /* in use */
     const struct config *first;           /* as at the start, so any thread may read it */
@@ -103,8 +108,8 @@ struct server {
     uint64_t draining_at_ms; /* leadership is handed over before this */
     uint64_t stop_at_ms;     /* browsers still connected then are disconnected */
     bool was_signalled;
-    bool must_end;          /* otherwise the node starts again once it has stopped */
-    atomic_bool is_damaged; /* the thread that sets it writes `damage` */
+    bool must_end;   /* otherwise the node starts again once it has stopped */
+    bool is_damaged; /* the store is; `damage` says how */
     struct errmsg damage;
 };
 
@@ -260,6 +265,10 @@ static void on_msg(void *owner, struct msg *msg)
                  (unsigned)drain->timeout_ms);
         server->must_end = true;
         stop_within(server, drain->timeout_ms);
+    } else if (msg->kind == MSG_DAMAGED) {
+        if (!server->is_damaged) server->damage = ((const struct damage_msg *)msg)->damage;
+        server->is_damaged = true;
+        stop_within(server, DRAIN_TO_RESTART_MS);
     } else if (msg->kind == MSG_RESTART) {
         stop_within(server, DRAIN_TO_RESTART_MS);
     } else if (server->phase == RUNNING) {
@@ -383,8 +392,6 @@ static void stop_all(struct server *server)
     while (uv_sem_trywait(&server->drained) == 0)
         continue;
     server->drained_count = 0;
-    /* A request to end may have arrived meanwhile. */
-    if (!server->must_end) uv_run(&server->loop, UV_RUN_NOWAIT);
 }
 
 /* ---- starting ---- */
@@ -438,9 +445,9 @@ static _Noreturn void end_damaged(struct server *server, const char *error_messa
 static void note_damage(struct server *server, const char *error_message)
 {
     if (!server->first->cluster.heal) end_damaged(server, error_message);
-    if (atomic_exchange(&server->is_damaged, true)) return;
-    errmsg_set(&server->damage, "%s", error_message);
-    mailbox_signal(&server->mailbox, MSG_RESTART);
+    struct damage_msg msg = {.msg.kind = MSG_DAMAGED};
+    errmsg_set(&msg.damage, "%s", error_message);
+    mailbox_send(&server->mailbox, mem_copy(&msg, sizeof msg));
 }
 
 static void on_damage(void *owner, const char *what)
@@ -687,6 +694,9 @@ static void run_once(struct server *server)
         uv_run(&server->loop, UV_RUN_DEFAULT);
         stop_all(server);
     }
+    /* Damage or a request to end may have been reported meanwhile. */
+    server->phase = STOPPING;
+    if (!server->must_end) uv_run(&server->loop, UV_RUN_NOWAIT);
     if (server->is_damaged && (rv == 0 || server->domain == NULL)) rv = heal(server);
     if (rv != 0) {
         log_error("cannot start", "reason=\"%s\"",

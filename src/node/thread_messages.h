@@ -56,7 +56,8 @@ enum msg_kind {
     MSG_SHARED,       /* domain -> main: the store has new shared settings */
     MSG_SETTINGS,     /* main -> domain, web, push: use these settings from now on */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
-    MSG_RESTART,      /* any -> main: stop all threads, and start them again */
+    MSG_DAMAGED,      /* any -> main: the event store cannot be used */
+    MSG_RESTART,      /* domain -> main: stop all threads, and start them again */
     MSG_DRAIN,        /* main -> domain: hand leadership over; main -> web: close connections */
     MSG_LOG_STATUS,   /* main -> domain: log the node's status */
     MSG_QUIET,        /* main -> domain, files, push: stop working, and end all requests */

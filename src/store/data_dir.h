@@ -4,7 +4,7 @@
  *   VERSION   text with one "key value" a line: format, node, id (raft's, hexadecimal), cluster
  *             (hexadecimal), state (forming | formed | joining | alone | removed). These may be
  *             missing: joined (a raft index), begun (1), private (1; not written by release 0.1.0).
- *             The first line is "check" with a CRC-32C of the rest, except from releases up to 0.4.0
+ *             The first line is "check" with a CRC-32C of the rest (not up to release 0.4.0)
  *   REJOIN    whom a member asks if it loses its data, and how far that is (rejoin.h)
  *   secret    a single node's own secret, or the one that came with a join token
  *   joined/   the settings that came with a join token (config/welcome.h)

@@ -248,6 +248,7 @@ static int read_files(struct data_dir *dir, const struct rejoin_options *options
         snprintf(rejoin->node, sizeof rejoin->node, "%s", options->node);
         if (dir->state == DATA_DIR_FORMED) rejoin_follow_version(dir);
     }
+    if (rv == 0) rejoin->is_private = dir->is_private;
     memcpy(rejoin->path, dir->path, sizeof rejoin->path);
     bool is_member = rv != 0 || dir->state == DATA_DIR_FORMED;
     bool has_others = is_known ? rejoin->former.voters[0] != '\0' : options->has_others;

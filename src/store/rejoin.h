@@ -9,8 +9,6 @@
  * Only one thread at a time may call these functions.
  */
 #pragma once
-#include <stdatomic.h>
-
 #include "base/err.h"
 #include "base/limits.h"
 #include "chat/event.h"
@@ -29,9 +27,8 @@ struct former_life { /* the member that the directory belongs to; zeros mean unk
 };
 
 struct rejoin {
-    /* Is healing allowed, and are there other voters? Any thread may read it. */
-    atomic_bool is_possible;
-    char path[256]; /* of the data directory, also during REJOIN_ASKS */
+    bool is_possible; /* healing is allowed, and there are other voters */
+    char path[256];   /* of the data directory, also during REJOIN_ASKS */
 
     /* The file has the rest. */
     enum rejoin_step step;

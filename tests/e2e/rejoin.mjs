@@ -146,7 +146,7 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     await reaches(one.start(), 'waiting');
     for (const node of cluster.nodes) {
       assert.equal(await read(node), 503);
-      assert.equal((await request(`${node.url}/healthz`)).status, 200);
+      assert.equal((await request(`${node.url}/livez`)).status, 200);
     }
     assert.equal(await one.stop(), 0, one.logTail(60));
     assert.equal(await one.start(['--cluster-heal', 'false']).end(), 3);
@@ -163,12 +163,17 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
 
   for (const host of ['127.0.0.1', '[::ffff:127.0.0.1]']) {
     test(`heals as a first server at ${host}, without peers and join`, limit, async t => {
-      const cluster = await begin(t, { nodes: 1, prepare: ({ nodes: [node] }) => {
-        node.env = { LIVETEA_CLUSTER_ADVERTISE: `${host}:${node.clusterPort}` };
-      } });
-      const [first] = cluster.nodes;
-      for (let i = 0; i < 2; i++) await admit(cluster, await cluster.startNode());
-      await cluster.level();
+      const cluster = await Cluster.prepare({ options }), [first, ...others] = cluster.nodes;
+      t.after(() => cluster.down());
+      cluster.size = 1; // no `peers`
+      for (const node of cluster.nodes) {
+        Object.defineProperty(node, 'address', { value: `${host}:${node.clusterPort}` });
+        node.env = { LIVETEA_CLUSTER_ADVERTISE: node.address };
+      }
+      await first.start().ready();
+      const join = `${first.name}=${first.address}`;
+      for (const node of others) await admit(cluster, Object.assign(node, { join }).start());
+      await fill(cluster);
       if (host === '127.0.0.1') await healsAfter(first, node => wipe(node, 'VERSION'));
       await healsAfter(first, wipe);
       // At an address that looks like a network's, it first waits to be asked.
