@@ -11,19 +11,20 @@ static void report(struct node *node)
 {
     struct flaw first;
     size_t count = event_store_flaws(node->options.store, 0, &first);
-    if (first.has_placeholder)
+    if (first.has_placeholder) {
         node_healing(node, HEALING_EVENT, HEALING_STUCK,
                      "Message %" PRIu64 " is unreadable (damaged events: %zu). Remove it, or stop "
                      "the node and take it from a backup: livetea verify --backup FILE",
                      first.number, count);
-    else if (count > 0)
+    } else if (count > 0) {
         node_healing(node, HEALING_EVENT, HEALING_REPAIRS,
                      "Event %" PRIu64 " is damaged. The node looks for a copy on other nodes.",
                      first.number);
-    else if (node->mender.reported != 0)
+    } else if (node->mender.reported != 0) {
         node_healing(node, HEALING_EVENT, HEALING_DONE,
                      "Event %" PRIu64 " was damaged. The history is sound again.",
                      node->mender.reported);
+    }
     node->mender.reported = first.number;
 }
 
@@ -115,11 +116,12 @@ void node_mended(struct node *node, int status)
     mender->is_writing = false;
     mender->lacking += status == ERR_DENIED;
     if (node->phase != NODE_RUNNING || status == ERR_DENIED || status == ERR_BUSY) return;
-    if (status == ERR_UNREADABLE && has_nobody_a_copy(node))
+    if (status == ERR_UNREADABLE && has_nobody_a_copy(node)) {
         node_fatal(node, 3,
                    "event %" PRIu64 " of the history in %s is damaged, and no other node has a "
                    "copy. Take it from a backup: livetea verify --backup FILE",
                    mender->mending.flaw.number, node->options.dir->path);
+    }
     mender->must_restart |= status == 0 && mender->has_copy && mender->mending.flaw.has_placeholder;
     turn_to_next_flaw(node);
 }

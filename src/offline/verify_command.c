@@ -102,12 +102,13 @@ static void look_at_raft(struct verify *verify)
         tell_bad(verify, PART_RAFT, rv, &errmsg);
         return;
     }
-    if (raft->segments > 0)
+    if (raft->segments > 0) {
         tell(verify, "raft",
              "entries %" PRIu64 " to %" PRIu64 " in %" PRIu64 " segments, term %" PRIu64,
              raft->first, raft->last, raft->segments, raft->term);
-    else
+    } else {
         tell(verify, "raft", "no entries, term %" PRIu64, raft->term);
+    }
     if (raft->has_snapshot)
         tell(verify, "snapshot", "entry %" PRIu64 ", events up to %" PRIu64, raft->manifest.index,
              raft->manifest.number);
@@ -402,11 +403,12 @@ static void tell_what_to_do(struct verify *verify)
             "A node with cluster.heal and healthy peers repairs this by itself when it starts. "
             "Otherwise keep a copy of the directory. %s.\n",
             words);
-    if (!verify->is_bad[PART_HISTORY])
+    if (!verify->is_bad[PART_HISTORY]) {
         fprintf(verify->cli->err,
                 "Its history is complete. To start a new cluster with it: livetea recover "
                 "--data-dir %s\n",
                 verify->dir.path);
+    }
 }
 
 static int look(struct verify *verify)

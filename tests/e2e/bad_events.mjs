@@ -53,10 +53,14 @@ async function begin(t, nodes) {
  * @param {string} step
  */
 const reaches = (node, step) =>
-  until(`${node.name} reports ${step}`, async () => {
-    const { healing = [] } = await node.member(node.name);
-    return healing.some(one => one.cause === 'event' && one.step === step);
-  }, 30_000);
+  until(
+    `${node.name} reports ${step}`,
+    async () => {
+      const { healing = [] } = await node.member(node.name);
+      return healing.some(one => one.cause === 'event' && one.step === step);
+    },
+    30_000,
+  );
 
 /** @param {Node} node */
 const texts = async node =>
@@ -100,7 +104,10 @@ test('a single server goes on without a message until a backup supplies it', lim
   const { text } = await request(`${node.url}/api/rooms/tea/messages/${numbers[1]}`);
   assert.match(text, /"unreadable":true/);
 
-  for (const [save, load] of [['backup', 'restore'], ['export', 'import']]) {
+  for (const [save, load] of [
+    ['backup', 'restore'],
+    ['export', 'import'],
+  ]) {
     const [file, dir] = [`${backup}.${save}`, path.join(cluster.dir, load)];
     await ends(cluster.cli([save, file]));
     await ends(run([load, file, '--data-dir', dir, '--node-name', 'tea-1']));
@@ -128,8 +135,11 @@ test('unreadable messages can be deleted for good, and the server can grow', lim
   await node.post('other', 'readable', { sender });
   await ends(cluster.cli(['purge', sender, '--yes']));
   await ends(cluster.cli(['retention', '1s', '--room', 'brief', '--yes']));
-  await until('only the purged one is left', async () =>
-    (await node.member(node.name)).healing[0].detail.includes('events: 1)'), 30_000);
+  await until(
+    'only the purged one is left',
+    async () => (await node.member(node.name)).healing[0].detail.includes('events: 1)'),
+    30_000,
+  );
   await until('the texts are overwritten', () => !hasDeleted());
   await node.stop();
   await ends(verify(node, '--backup', backup));
