@@ -56,7 +56,11 @@ static void end_turn(struct node *node)
     if (guard_takes_commands(&node->guard) && !node_is_changing(node)) {
         bool has_to_wait = guard_store_lags(&node->guard) || node_begins_log(node) ||
                            node_awaits_format(node, now_ms);
-        if (!has_to_wait) propose_pump(node->propose, now_ms, node_message_time(node, now_ms));
+        if (!has_to_wait) {
+            int64_t time_ms = node_message_time(node, now_ms);
+            node_set_time_back(node, time_ms);
+            propose_pump(node->propose, now_ms, time_ms);
+        }
         barrier_pump(node->barrier, has_passed, node->propose);
     }
     guard_send_commit(&node->guard);

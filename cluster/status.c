@@ -249,6 +249,7 @@ void node_status(const struct node *node, struct cluster_status *status)
         snprintf(status->joining_note, sizeof status->joining_note, "%s", node_join_note(node));
     }
     status->date = node->clocks.date;
+    status->reached_ms = node->clocks.reached_ms;
     status->last_backup_at_ms = node_last_backup(node);
     status->is_changing = node_is_changing(node);
     show_format(node, status);

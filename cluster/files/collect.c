@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "cluster/files/files_state.h"
 #include "store/read_all.h"
+#include "store/times.h"
 
 enum {
     UPLOAD_IDLE_MS = 45 * 60 * 1000, /* with PASS_EVERY_MS, less than the promised hour */
@@ -94,8 +95,11 @@ void collect_tick(struct files *files, uint64_t now_ms)
     if (collection->bucket == FILE_BUCKETS && is_due(files, meta.number, now_ms))
         collection->bucket = 0;
     if (collection->bucket == 0) collection->number = meta.number;
-    if (collection->bucket < FILE_BUCKETS && event_reader_get(files->reader, 1, &first, NULL) == 0)
-        pass = (struct pass){.files = files, .first_ms = first.at_ms, .last_ms = meta.at_ms};
+    if (collection->bucket < FILE_BUCKETS &&
+        event_reader_get(files->reader, 1, &first, NULL) == 0) {
+        pass.first_ms = first.at_ms;
+        pass.last_ms = meta.at_ms + set_backs_total_ms(event_reader_set_backs(files->reader));
+    }
     for (; collection->bucket < FILE_BUCKETS && pass.count < TICK_FILES; collection->bucket++) {
         pass.bytes = 0;
         if (file_store_list(&files->disk, collection->bucket, on_file, &pass) == 0)

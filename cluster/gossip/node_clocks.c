@@ -5,8 +5,11 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/crypto.h"
 #include "base/log.h"
+#include "chat/permissions.h"
 #include "cluster/node_state.h"
+#include "store/times.h"
 
 enum { LOG_EVERY_MS = 600 * 1000, FUTURE_MS = 60 * 1000 };
 
@@ -104,15 +107,74 @@ int64_t node_message_time(struct node *node, uint64_t now_ms)
     return chosen;
 }
 
-/* Warns if the newest message is in the future. That cannot be undone: later messages get the same
- * time until the clocks have reached it. */
+/* ---- a history that is ahead of the clocks ---- */
+
+static bool is_before_history(const struct node *node, int64_t time_ms)
+{
+    const struct chat *chat = node->options.chat;
+    return chat->format >= FORMAT_SET_BACK && chat->at_ms - time_ms >= FUTURE_MS;
+}
+
+static bool history_may_be_ahead(const struct node *node, int64_t time_ms, int64_t *since_ms)
+{
+    struct event_reader *reader;
+    if (event_reader_once(&reader, node->options.store, NULL) != 0) return false;
+    bool may = times_may_be_ahead(reader, time_ms, since_ms);
+    event_reader_close(reader);
+    return may;
+}
+
+static bool has_majority(const struct node *node, int64_t time_ms)
+{
+    const struct raft_configuration *members = &node->raft.configuration;
+    int lead = 0;
+    for (unsigned i = 0; i < members->n; i++) {
+        const struct raft_server *member = &members->servers[i];
+        int64_t ahead_ms = 0;
+        if (member->role != RAFT_VOTER) continue;
+        bool is_known = member->id == node->id || node_clock_ahead(node, member->id, &ahead_ms);
+        lead += is_known && distance(clock_wall_ms() + ahead_ms, time_ms) < FUTURE_MS ? 1 : -1;
+    }
+    return lead > 0;
+}
+
+void node_set_time_back(struct node *node, int64_t time_ms)
+{
+    const struct chat *chat = node->options.chat;
+    int64_t since_ms, ahead_ms = chat->at_ms - time_ms;
+    if (!is_before_history(node, time_ms) || node->clocks.is_behind ||
+        !has_majority(node, time_ms) || !history_may_be_ahead(node, time_ms, &since_ms))
+        return;
+    /* A small correction after a quiet month must not end the newest sessions. */
+    if (since_ms < time_ms - ahead_ms) since_ms = time_ms - ahead_ms;
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
+    buf_add_u64(&body, since_ms > 0 ? (uint64_t)since_ms : 1);
+    struct command command = {.kind = EVENT_TIME_SET_BACK,
+                              .sender = slice_of(OPERATOR_NAME),
+                              .text = buf_slice(&body),
+                              .unseen_up_to = chat->number};
+    uint8_t random[10];
+    crypto_random(random, sizeof random);
+    command_id_make(&command.id, time_ms, random);
+    sender_id_of_api(&command.sender_id, command.sender);
+    propose_add_first(node->propose, &command, node->id);
+}
+
+static bool is_wrongly_behind(const struct node *node, int64_t time_ms)
+{
+    int64_t since_ms;
+    return is_before_history(node, time_ms) && !history_may_be_ahead(node, time_ms, &since_ms);
+}
+
+/* Warns if the newest message is in the future. */
 static void check_newest_message(struct node *node, int64_t time_ms, uint64_t now_ms)
 {
     const struct chat *chat = node->options.chat;
     if (chat->number == 0 || !node_leads(node) || chat->at_ms - time_ms < FUTURE_MS) return;
     if (!is_due(&node->clocks.future_log_ms, now_ms, LOG_EVERY_MS)) return;
     log_warn("the newest message has a time in the future",
-             "ahead_seconds=%" PRId64 " note=\"new messages get the same time until then\"",
+             "ahead_seconds=%" PRId64
+             " note=\"new messages get the same time until then, or until the time is set back\"",
              (chat->at_ms - time_ms) / 1000);
 }
 
@@ -123,5 +185,11 @@ void node_check_clock(struct node *node, uint64_t now_ms)
     if (clocks->date.ahead_ms != 0 && is_due(&clocks->jump_log_ms, now_ms, DAY_IN_MS))
         log_warn("the date has jumped ahead", "ahead_seconds=%" PRId64 " note=\"%s\"",
                  clocks->date.ahead_ms / 1000, "deleting waits for a day; check the clock");
-    check_newest_message(node, node_message_time(node, now_ms), now_ms);
+    int64_t time_ms = node_message_time(node, now_ms), own_ms = clock_wall_ms();
+    bool is_outvoted = is_before_history(node, own_ms) && !is_before_history(node, time_ms) &&
+                       has_majority(node, time_ms);
+    clocks->is_behind = is_wrongly_behind(node, time_ms);
+    clocks->reached_ms =
+        is_outvoted || is_wrongly_behind(node, own_ms) ? node->options.chat->at_ms : 0;
+    check_newest_message(node, time_ms, now_ms);
 }

@@ -1,13 +1,15 @@
 /* Wall clocks: the time that a leader gives to new messages, and how far other nodes' clocks are
  * from ours.
  *
- * A message never gets an earlier time than the one before it. So if a leader's clock is years
- * ahead for a single message, all later ones carry that time. Therefore the leader compares its
+ * A message never gets an earlier time than the event before it. So the leader compares its
  * clock with those of the nodes that it hears, and takes the one in the middle if its own is off.
  * If there are two in the middle and they disagree, the one nearer to the newest message wins.
  *
  * A node that hears nobody compares its clock with the time that has passed since it last looked.
  * It believes a jump of a day or more only after it has lasted for a minute.
+ *
+ * If a wrong date has entered the history all the same, the leader ends it with a time_set_back.
+ * That needs a majority of the voters' clocks, and a history that may be ahead (store/times.h).
  *
  * Only the leader's choice goes into the log, so all nodes still compute the same. Deleting needs
  * more certainty than this: see store/trusted_date.h.
@@ -49,13 +51,17 @@ struct node;
 struct clocks { /* after the start, only node_clocks.c changes it */
     struct wall_clock wall;
     struct trusted_date date;
-    uint64_t jump_log_ms;        /* when it was last logged that deleting waits */
+    int64_t reached_ms;   /* for struct directory (chat/credentials.h) */
+    bool is_behind;       /* the chosen time is before the history's, and the history is right */
+    uint64_t jump_log_ms; /* when it was last logged that deleting waits */
     uint64_t disbelieved_log_ms; /* when it was last logged that ours is not believed */
     uint64_t future_log_ms;      /* when a message from the future was last logged */
 };
 
 /* Returns the time for messages that are proposed now. */
 int64_t node_message_time(struct node *node, uint64_t now_ms);
+/* On the leader, before it proposes commands at `time_ms`: sets the time back, if that is due. */
+void node_set_time_back(struct node *node, int64_t time_ms);
 /* Sets *ahead_ms to the node's wall clock minus ours. Returns false if it is unknown. */
 bool node_clock_ahead(const struct node *node, uint64_t id, int64_t *ahead_ms);
 /* Notices a jump of our clock, even if nobody writes. */

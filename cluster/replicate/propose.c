@@ -16,8 +16,8 @@ struct propose {
     struct proposal *in_flight; /* in the entry that was submitted */
     struct proposal *by_id;     /* all of them */
     size_t queued, flying;
-    size_t bytes;           /* of all their texts */
-    uint64_t added, passed; /* commands that have entered the queue, and that have left it */
+    size_t bytes;   /* of all their texts */
+    uint64_t added; /* commands that have entered the queue at its end */
     struct buf batch;
 };
 
@@ -113,11 +113,20 @@ void propose_add(struct propose *propose, const struct command *command, uint64_
     propose->added++;
 }
 
+void propose_add_first(struct propose *propose, const struct command *command, uint64_t origin)
+{
+    bool is_queued = propose->queue != NULL && propose->queue->command.kind == command->kind;
+    if (is_queued || propose->in_flight != NULL) return;
+    struct proposal *proposal = proposal_new(command, origin, 0);
+    remember(propose, proposal);
+    DL_PREPEND(propose->queue, proposal);
+    propose->queued++;
+}
+
 static void leave_queue(struct propose *propose, struct proposal *proposal)
 {
     DL_DELETE(propose->queue, proposal);
     propose->queued--;
-    propose->passed++;
 }
 
 /* The aggregate judges an expiry by its command's time. No person has sent that command, so it must
@@ -171,7 +180,6 @@ static void back_to_queue(struct propose *propose)
     propose->queue = propose->in_flight;
     propose->in_flight = NULL;
     propose->queued += propose->flying;
-    propose->passed -= propose->flying;
     propose->flying = 0;
 }
 
@@ -240,7 +248,6 @@ void propose_drop(struct propose *propose)
     struct proposal *queue = propose->queue, *in_flight = propose->in_flight;
     propose->queue = NULL;
     propose->in_flight = NULL;
-    propose->passed += propose->queued;
     propose->queued = 0;
     propose->flying = 0;
     drop_all(propose, in_flight, true);
@@ -259,5 +266,5 @@ uint64_t propose_mark(const struct propose *propose)
 
 bool propose_passed(const struct propose *propose, uint64_t mark)
 {
-    return propose->passed >= mark;
+    return propose->added - mark >= propose->queued;
 }

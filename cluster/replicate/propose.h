@@ -63,6 +63,9 @@ void propose_free(struct propose *propose);
 /* Copies the command. May call on_rejected at once. */
 void propose_add(struct propose *propose, const struct command *command, uint64_t origin,
                  uint64_t sending);
+/* The same for the leader's own command, which passes the queue. Does nothing while an entry is in
+ * flight, or if the next command is of this kind. */
+void propose_add_first(struct propose *propose, const struct command *command, uint64_t origin);
 
 /* Submits a batch if commands are queued and nothing is in flight. Only for a leader that is
  * ready. */

@@ -6,7 +6,7 @@
 
 #include "base/crypto.h"
 
-enum { STEP_MS = 30 * 1000, DIGITS = 6 };
+enum { DIGITS = 6 };
 
 static bool is_code_of(const uint8_t seed[FACTOR_SEED_SIZE], uint64_t step, const char *digits)
 {
@@ -27,7 +27,7 @@ uint64_t code_step_of(const uint8_t seed[FACTOR_SEED_SIZE], struct slice typed, 
 {
     char digits[DIGITS + 1];
     size_t count = 0;
-    uint64_t now = (uint64_t)(now_ms / STEP_MS), found = 0;
+    uint64_t now = (uint64_t)(now_ms / CODE_STEP_MS), found = 0;
     for (size_t i = 0; i < typed.len && count <= DIGITS; i++)
         if (typed.at[i] != ' ') digits[count++] = typed.at[i];
     for (uint64_t step = now - 1; count == DIGITS && step <= now + 1; step++)

@@ -317,6 +317,33 @@ static void change(struct account *account, const struct event *event,
     if (is_credential_kind(event->kind)) add_credential(account, event, body->credential);
 }
 
+/* All that is dated after a time_set_back gets the earliest time at which it can have happened, so
+ * nothing lasts longer than it would have under the right date. */
+static void set_times_back(struct account *account, const struct event *event)
+{
+    uint64_t since = 0;
+    (void)slice_to_u64(event->body, &since);
+    int64_t now_ms = event->at_ms, since_ms = (int64_t)since;
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        struct credential *credential = &account->credentials[i];
+        bool is_link = credential->kind > CREDENTIAL_SESSION;
+        if (credential->kind == CREDENTIAL_SESSION && credential->ends_ms > now_ms + SESSION_MS)
+            credential->ends_ms = since_ms + SESSION_MS;
+        if (credential->made_ms < now_ms) continue;
+        /* A link that ends before it was made has its end from a clock that was right again. */
+        if (is_link && credential->ends_ms > credential->made_ms)
+            credential->ends_ms -= credential->made_ms - since_ms;
+        credential->made_ms = since_ms;
+    }
+    if (account->created_ms > now_ms) account->created_ms = since_ms;
+    if (account->signed_in_ms > now_ms) account->signed_in_ms = since_ms;
+    /* A reset must stay later than the links that it has ended. */
+    if (account->reset_ms > now_ms) account->reset_ms = now_ms;
+    /* A used code stays used, unless that would lock the person out for over a day. */
+    if (account->code_step > (uint64_t)(now_ms + DAY_IN_MS) / CODE_STEP_MS)
+        account->code_step = since / CODE_STEP_MS + 1;
+}
+
 static struct account_body body_of(const struct event *event)
 {
     struct account_body body;
@@ -360,7 +387,8 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     *after = *before;
     keep_credentials(after, before, event, &body);
     if (count > 0) memcpy(memberships, before->memberships, count * sizeof *memberships);
-    if (!is_account_kind(event->kind))
+    if (event->kind == EVENT_TIME_SET_BACK) set_times_back(after, event);
+    if (kind_has(event->kind, KIND_MEMBERSHIP))
         after->memberships_count = memberships_apply(memberships, count, id, event);
     if (is_subject) change(after, event, &body, erasures);
     if (ends_memberships(after, event->kind)) after->memberships_count = 0;

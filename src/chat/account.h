@@ -67,6 +67,7 @@ enum {
     PICTURE_SIDE_MAX = 1024,                        /* pixels */
     CLUSTER_TAG_SIZE = 8,
     FACTOR_SEED_SIZE = 20,
+    CODE_STEP_MS = 30 * 1000,
     SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
     INVITATIONS_MAX = 200, /* of one account, until they expire or are used up */
     INVITATION_USES_MAX = 10000,

@@ -235,14 +235,16 @@ bool accounts_next_subjects(const struct accounts *accounts, const struct event 
                             size_t *place, struct id_list *ids)
 {
     struct room_id room;
-    if (event->kind != EVENT_ROOM_DELETED) {
+    bool is_for_all = event->kind == EVENT_TIME_SET_BACK;
+    if (!is_for_all && event->kind != EVENT_ROOM_DELETED) {
         if (*place == 0) account_subjects(ids, event);
         return (*place)++ == 0;
     }
     room_id_of(&room, event->room);
     for (ids->count = 0; *place < accounts_count(accounts) && ids->count < ID_LIST_MAX; ++*place) {
         const struct account *account = accounts_at(accounts, *place);
-        if (account_membership(account, &room) != NULL) id_list_put(ids, &account->id);
+        if (is_for_all || account_membership(account, &room) != NULL)
+            id_list_put(ids, &account->id);
     }
     return ids->count > 0;
 }

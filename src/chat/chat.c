@@ -230,14 +230,29 @@ enum chat_rejection chat_check(const struct chat_limits *limits, const struct co
 
 static int64_t time_of(const struct chat *chat, const struct command *command)
 {
+    if (command->kind == EVENT_TIME_SET_BACK)
+        return command->at_ms < chat->at_ms ? command->at_ms : chat->at_ms;
     return command->at_ms > chat->at_ms ? command->at_ms : chat->at_ms;
+}
+
+/* The limit keeps the time of files within their ids. */
+static bool may_set_back(const struct chat *chat, struct slice body, int64_t to_ms)
+{
+    uint64_t since_ms;
+    return slice_to_u64(body, &since_ms) && since_ms > 0 && since_ms < (uint64_t)to_ms &&
+           to_ms <= chat->at_ms && chat->set_back_ms + chat->at_ms - to_ms <= AT_MS_MAX;
 }
 
 static enum chat_rejection judge_state(const struct chat *chat, const struct command *command)
 {
-    if (!file_list_is_in_time(command->files, time_of(chat, command))) return CHAT_UPLOAD_GONE;
+    int64_t at_ms = time_of(chat, command);
+    if (!file_list_is_in_time(command->files, at_ms + chat->set_back_ms)) return CHAT_UPLOAD_GONE;
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
+    if (command->kind == EVENT_TIME_SET_BACK)
+        return command_is_by_operator(command) && may_set_back(chat, command->text, at_ms)
+                   ? CHAT_ACCEPTED
+                   : CHAT_FORBIDDEN;
     if (command->kind == EVENT_SETTINGS_SHARED) {
         struct slice body = command->text;
         uint64_t replaced = 0;
@@ -384,7 +399,7 @@ static uint32_t run_of(const struct chat_room *room, const struct event *event)
 {
     if (room->seq == 0 || event->thread != 0) return 0;
     if (memcmp(&room->last_sender_id, &event->sender_id, sizeof event->sender_id) != 0) return 0;
-    if (event->at_ms - room->last_at_ms > RUN_GAP_MS) return 0;
+    if (event->at_ms < room->last_at_ms || event->at_ms - room->last_at_ms > RUN_GAP_MS) return 0;
     return room->run + 1 >= RUN_MAX ? 0 : room->run + 1;
 }
 
@@ -448,6 +463,7 @@ static void take_up(struct chat *chat, const struct event *event)
     if (event->files.len > 0) chat->last_files = event->number;
     if (bot_rooms_may_change(event)) chat->last_naming = event->number;
     raise_next_ts(chat, event);
+    if (event->kind == EVENT_TIME_SET_BACK) chat->set_back_ms += chat->at_ms - event->at_ms;
     chat->number = event->number;
     chat->at_ms = event->at_ms;
     chat->digest = event->digest;
@@ -560,7 +576,10 @@ static const char *not_the_next(const struct chat *chat, const struct chat_room 
     if (event->seq != seq_of(room, event->kind, event->seq))
         return "its seq leaves a gap in its room";
     if (!has_seq && event->seq > room->seq) return "its room lacks the message";
-    if (event->at_ms < chat->at_ms) return "its time is before the last event's";
+    bool sets_back = event->kind == EVENT_TIME_SET_BACK;
+    if (sets_back && !may_set_back(chat, event->body, event->at_ms))
+        return "it sets the time back to an invalid one";
+    if (!sets_back && event->at_ms < chat->at_ms) return "its time is before the last event's";
     if (event->at_ms > AT_MS_MAX) return "its time is out of range";
     struct sender_id unknown = sender_id_unknown();
     bool has_place = !event->is_unreadable && !sender_id_equal(&room->last_sender_id, &unknown);

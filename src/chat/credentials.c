@@ -51,10 +51,18 @@ int64_t credential_until_ms(const struct credential *credential)
     return credential->ends_ms - (lapses ? SESSION_MS - SESSION_EXTERNAL_MS : 0);
 }
 
+/* Has a span ended that began with an event? If it ends before it began, the history's time was
+ * ahead of the clock then, and says nothing about it. */
+static bool is_over(const struct directory *directory, int64_t began_ms, int64_t ends_ms)
+{
+    return ends_ms <= directory->now_ms || (began_ms < ends_ms && ends_ms <= directory->reached_ms);
+}
+
 static bool is_live(const struct directory *directory, const struct account *account,
                     const struct credential *credential)
 {
-    if (!account->is_active || credential->ends_ms <= directory->now_ms) return false;
+    if (!account->is_active || is_over(directory, credential->made_ms, credential->ends_ms))
+        return false;
     return credential->kind == CREDENTIAL_TOKEN ||
            memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
 }
@@ -64,7 +72,7 @@ static bool is_unconfirmed(const struct directory *directory, const struct accou
                            int64_t span_ms)
 {
     return account_is_person(account) && !account_has_password(account) &&
-           directory->now_ms - account->signed_in_ms >= span_ms;
+           is_over(directory, account->signed_in_ms, account->signed_in_ms + span_ms);
 }
 
 static bool meets_rule(const struct accounts *accounts, const struct account *account)
@@ -109,9 +117,10 @@ enum standing directory_standing(const struct directory *directory, const struct
 {
     if (!is_live(directory, account, credential)) return STANDING_ENDED;
     if (credential->kind > CREDENTIAL_SESSION) return link_standing(directory, account, credential);
-    bool has_lapsed = credential->kind == CREDENTIAL_TOKEN
-                          ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
-                          : credential_until_ms(credential) <= directory->now_ms;
+    bool has_lapsed =
+        credential->kind == CREDENTIAL_TOKEN
+            ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
+            : is_over(directory, credential->made_ms, credential_until_ms(credential));
     if (has_lapsed) return STANDING_LAPSED;
     return meets_rule(directory->accounts, account) ? STANDING_VALID : STANDING_SHORT;
 }

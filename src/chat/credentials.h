@@ -37,7 +37,8 @@ struct provider_person { /* whom an OpenID provider has named */
 struct directory { /* all that decides whether a credential is valid */
     const struct accounts *accounts;
     uint8_t cluster[CLUSTER_TAG_SIZE];
-    int64_t now_ms; /* wall clock */
+    int64_t now_ms;     /* wall clock */
+    int64_t reached_ms; /* a time that has passed although this clock may be behind it, or 0 */
 };
 
 /* A person who signs in elsewhere may have lost access there. So their token works only for this

@@ -34,6 +34,7 @@ enum {
     FORMAT_REFUSALS = 5,         /* an account records that the provider has refused it */
     FORMAT_GUARDED_RULE = 5, /* every node checks that only the operator lowers the sign-in rule */
     FORMAT_TS = 5,           /* a message's ts does not depend on its number (ts.h) */
+    FORMAT_SET_BACK = 5,     /* an event can set the time back after a wrong date */
 
     DATA_FORMAT_NEWEST = 5
 };

@@ -13,8 +13,9 @@
  * digest so far, at first zeros, and the piece. So any node can continue an upload.
  *
  * An id begins with the time at which its upload began, in 6 bytes, big-endian. The rest is random.
- * The chat rejects a file that is sent more than FILE_SEND_MAX_MS later. Event times never go back,
- * so a node that has a later event knows that the file will never be sent, and can delete it.
+ * The chat rejects a file that is sent more than FILE_SEND_MAX_MS later. Both times include
+ * chat.set_back_ms, so they never go back. A node that has a later event therefore knows that the
+ * file will never be sent, and can delete it.
  *
  * Pure.
  */

@@ -216,6 +216,7 @@ static const struct body settings_body = {CHECKED(check_settings, REFERS_BY_NUMB
 static const struct body nothing_body = {CHECKED(check_nothing, REFERS_TO_NONE)};
 static const struct body expiry_body = {CHECKED(check_expiry, REFERS_BY_SEQ)};
 static const struct body sender_body = {CHECKED(check_sender, REFERS_TO_NONE)};
+static const struct body time_body = {CHECKED(check_number, REFERS_TO_NONE)};
 static const struct body purge_body = {CHECKED(check_number, REFERS_BY_NUMBER)};
 static const struct body retention_body = {CHECKED(check_retention, REFERS_TO_NONE)};
 static const struct body room_retention_body = {CHECKED(check_room_retention, REFERS_TO_NONE)};

@@ -26,18 +26,22 @@
  *   purge_began           the id of the sender                   0
  *   purge_ended           the number of its purge_began          0
  *   settings_shared       "NUMBER SETTINGS" (config/shared.h)    0
+ *   time_set_back         SINCE_MS                               0
  *   those about accounts  see account.h                          0
  *
  * `about` is the number of an earlier event in the same room. IDS are account ids in hex, in rising
  * order and without blanks. NUMBER is that of the settings_shared that it replaces, or 0.
+ *
+ * Only time_set_back can be earlier than the event before it. It ends a wrong date, which began at
+ * SINCE_MS at the earliest.
  *
  * "Add a command" in CONTRIBUTING.md says how to add a kind.
  *
  * The leader batches commands by KIND_BATCHED, and the store keeps the states of rooms and accounts
  * by calling this layer. The store names only the kinds that it indexes, looks up or erases:
  * messages, edits, removals, reactions, pins, descriptions, deletions and those of the audit log.
- * The cluster names two kinds with which it turns the old list of bots into accounts, and dates
- * messages_expired differently.
+ * The cluster names two kinds with which it turns the old list of bots into accounts, dates
+ * messages_expired differently, and sends time_set_back.
  */
 #pragma once
 #include "base/slice.h"
@@ -205,7 +209,9 @@ enum kind_audit {
     X(EVENT_CONTACT_SET, "contact_set", 4, SUBJECT_ACCOUNT, BY_OPERATOR, contact_body,             \
       KIND_SECRET | KIND_ERASABLE, LOGS_NEVER, "")                                                 \
     X(EVENT_SLACK_CHANNEL_SET, "slack_channel_set", 4, SUBJECT_ROOM, BY_OPERATOR, slack_id_body,   \
-      KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")
+      KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                                             \
+    X(EVENT_TIME_SET_BACK, "time_set_back", FORMAT_SET_BACK, SUBJECT_CHAT, BY_OPERATOR, time_body, \
+      0, LOGS_ALWAYS, "set the time back after a wrong date")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -270,7 +276,7 @@ static inline bool is_published_kind(enum event_kind kind)
 /* An account includes its memberships, so some events in a room change accounts, too. */
 static inline bool changes_accounts(enum event_kind kind)
 {
-    return is_account_kind(kind) || kind_has(kind, KIND_MEMBERSHIP);
+    return is_account_kind(kind) || kind_has(kind, KIND_MEMBERSHIP) || kind == EVENT_TIME_SET_BACK;
 }
 
 static inline bool is_credential_kind(enum event_kind kind)

@@ -12,7 +12,8 @@ static struct past_row *add_row(struct past *past, uint64_t offset, size_t len)
 {
     uint64_t number = past->chat.number;
     past->rows = mem_room(past->rows, number, &past->rows_size, sizeof *past->rows);
-    past->rows[number] = (struct past_row){.offset = offset, .len = (uint32_t)len};
+    past->rows[number] =
+        (struct past_row){.at_ms = past->chat.at_ms, .offset = offset, .len = (uint32_t)len};
     return &past->rows[number];
 }
 
@@ -76,6 +77,8 @@ int past_open(struct import *import)
     if (rv == 0) rv = backup_read(backup, &import->progress);
     progress_end(&import->progress);
     if (rv != 0) return rv;
+    for (struct past_row *row = &past->rows[past->chat.number]; row > past->rows; row--)
+        if (row[-1].at_ms > row->at_ms) row[-1].at_ms = row->at_ms;
     if (past->messages_count > 0) {
         qsort(past->messages, past->messages_count, sizeof *past->messages, id_compare);
         qsort(past->used_ts, past->messages_count, sizeof *past->used_ts, compare_ts);
@@ -132,17 +135,20 @@ bool past_get(struct import *import, uint64_t number, struct event *event, struc
     return false;
 }
 
+static bool has_next(const struct past *past, int64_t until_ms)
+{
+    return past->copied < past->chat.number && past->rows[past->copied + 1].at_ms <= until_ms;
+}
+
 void past_copy(struct import *import, int64_t until_ms)
 {
     struct past *past = &import->past;
     struct event event;
-    if (past->copied == past->chat.number || past->next_ms > until_ms) return;
+    if (!has_next(past, until_ms)) return;
     LOCAL_BUF(bytes, EVENT_BYTES_MAX);
     LOCAL_BUF(body, (size_t)2 * CHAT_TEXT_MAX);
     LOCAL_BUF(mentions, MENTION_LIST_MAX);
-    while (past->copied < past->chat.number && past_get(import, past->copied + 1, &event, &bytes)) {
-        past->next_ms = event.at_ms;
-        if (event.at_ms > until_ms) return;
+    while (has_next(past, until_ms) && past_get(import, past->copied + 1, &event, &bytes)) {
         buf_reset(&body);
         buf_reset(&mentions);
         if (past->first_new == 0 && import->chat->number != past->copied)

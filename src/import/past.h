@@ -11,6 +11,7 @@
 struct import;
 
 struct past_row {
+    int64_t at_ms;   /* its time, or that of a later event if that is earlier */
     uint64_t offset; /* of the event in the backup, or in `added` */
     uint32_t len;
     uint32_t replies; /* that a message has ever had */
@@ -39,7 +40,6 @@ struct past {
     uint64_t copied;    /* number of the last event that is in the new history */
     uint64_t first_new; /* the first one whose number has changed, or 0 */
     bool had_accounts;  /* the backup's chat */
-    int64_t next_ms;    /* the next event to copy is not older than this */
 };
 
 /* Reads the backup of the options, if there is one. past_close is needed after an error, too. */

@@ -61,7 +61,8 @@ struct report {
     bool draining;
     bool ready;            /* /readyz would answer 200 (readiness.h) */
     uint64_t events;       /* applied here */
-    int64_t last_event_ms; /* the time of the last one; no later event has an earlier time */
+    int64_t last_event_ms; /* the time of the last one */
+    int64_t set_back_ms;   /* as in struct chat */
     uint64_t durable;      /* of these, how many are in the event store */
     uint64_t projected;    /* and how many are in the projections */
     bool is_projecting;    /* they are being built from the start of the history */

@@ -32,11 +32,12 @@ static void add_note(struct buf *out, const struct accounts *accounts, const str
 }
 
 /* The message before is the one with the previous seq, unless replies in threads lie between. Then
- * only its time is known, which never goes back. */
+ * only its time is known. A note that is later than the message has a wrong date. */
 static bool is_just_before(const struct room_note *note, const struct event *message)
 {
     return note->number <= message->number &&
-           (note->seq + 1 == message->seq || note->at_ms > message->previous_at_ms);
+           (note->seq + 1 == message->seq ||
+            (note->at_ms > message->previous_at_ms && note->at_ms <= message->at_ms));
 }
 
 void notes_add_before(struct buf *out, const struct notes *notes, const struct event *message,

@@ -44,7 +44,8 @@ void panel_close(struct panel *panel)
 static bool goes_on(const struct event *before, const struct event *event)
 {
     return before->thread != 0 && sender_id_equal(&before->sender_id, &event->sender_id) &&
-           slice_equal(before->sender, event->sender) && event->at_ms - before->at_ms <= RUN_GAP_MS;
+           slice_equal(before->sender, event->sender) && event->at_ms >= before->at_ms &&
+           event->at_ms - before->at_ms <= RUN_GAP_MS;
 }
 
 /* Takes over the messages. */

@@ -19,6 +19,7 @@ livetea_layer(store
         rows.c
         sweep.c
         threads.c
+        times.c
         trusted_date.c
         verify.c
         webhook_cursors.c

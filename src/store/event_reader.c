@@ -498,6 +498,14 @@ void event_reader_check(struct event_reader *reader, uint64_t number)
     (void)report(reader, is_sound ? 0 : ERR_DATA, "the rows of an event are wrong");
 }
 
+struct slice event_reader_set_backs(struct event_reader *reader)
+{
+    struct slice list;
+    (void)report(reader, set_backs_get(reader->store, reader->txn, &list),
+                 "its corrections of the time cannot be read");
+    return list;
+}
+
 bool event_reader_hides(struct event_reader *reader, const struct event *event)
 {
     return event_is_hidden(reader->store, reader->txn, event);

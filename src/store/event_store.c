@@ -425,7 +425,7 @@ static int check_next(const struct event_meta *marks, const struct rows_room *ro
         wrong = "its number leaves a gap";
     else if (is_message(event) ? event->seq != room->seq + 1 : event->seq > room->seq)
         wrong = "its seq does not follow in its room";
-    else if (event->at_ms < marks->at_ms)
+    else if (event->at_ms < marks->at_ms && event->kind != EVENT_TIME_SET_BACK)
         wrong = "its time is before the last event's";
     else if (!event_follows(event, &marks->digest))
         wrong = "its digest does not follow from the last one";

@@ -10,7 +10,8 @@
  *   meta      "format", "cluster", "last", "removed" and "overwritten 2" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
  *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C),
- *             "settings" (the number of the last settings_shared, then a CRC-32C)
+ *             "settings" (the number of the last settings_shared, then a CRC-32C),
+ *             "set backs" (the list of times.h, then a CRC-32C; from data format 5 on)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.
@@ -189,3 +190,6 @@ int event_reader_feed(struct event_reader *reader, const struct principal *princ
 /* Loads the state of the chat from the store into an empty one. The time that this takes does not
  * depend on the length of the history. */
 int event_store_restore(struct event_store *store, struct chat *chat, struct errmsg *errmsg);
+
+/* Returns the list of all time_set_back (times.h). It is valid until event_reader_end. */
+struct slice event_reader_set_backs(struct event_reader *reader);

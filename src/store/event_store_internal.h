@@ -285,6 +285,8 @@ int accounts_table_read(MDB_txn *txn, struct accounts **accounts);
 int deletions_get(const struct event_store *store, MDB_txn *txn, struct deletions *deletions);
 /* Finds the last settings_shared; 0 = none. Returns 0 or ERR_DATA. */
 int settings_number_get(const struct event_store *store, MDB_txn *txn, uint64_t *number);
+/* Finds the list of times.h. Returns 0, or ERR_DATA and an empty list. */
+int set_backs_get(const struct event_store *store, MDB_txn *txn, struct slice *list);
 /* Has a cut deleted the body of this event? It may be erased already. */
 bool event_is_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event);
 /* Erases the body of such an event. Returns LMDB's code. */

@@ -4,6 +4,7 @@
 #include "chat/changes.h"
 #include "chat/file_names.h"
 #include "store/read_all.h"
+#include "store/times.h"
 
 enum { CLOCK_EVERY_BYTES = 64 * 1024 /* of events between two checks of the deadline */ };
 enum { ZONE_MAX_MS = 24 * 60 * 60 * 1000 /* no time zone is further from UTC */ };
@@ -21,22 +22,6 @@ static bool shows(struct event_reader *reader, const struct event *event, struct
     if (!changes_read(&changes, message->changes) || changes.is_removed) return false;
     uint64_t last = changes.is_edited ? changes_edit(&changes, changes.edits_count - 1) : number;
     return last == event->number;
-}
-
-/* Returns the number of the first event at `ms` or later, which may be yet to come. Times never
- * fall, so it bisects. */
-static uint64_t first_from(struct event_reader *reader, int64_t ms)
-{
-    uint64_t low = 1, high = UINT64_C(1) << 48;
-    while (low < high) {
-        struct event event;
-        uint64_t middle = low + (high - low) / 2;
-        if (event_reader_get(reader, middle, &event, NULL) == 0 && event.at_ms < ms)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
 }
 
 struct scan { /* one call of event_reader_find_slice */
@@ -132,9 +117,9 @@ static struct scan scan_back(struct event_reader *reader, const struct finding *
     const struct search *search = finding->search;
     struct scan scan = {.reader = reader, .finding = finding, .first = 1, .end = UINT64_MAX};
     if (search->since_ms != INT64_MIN)
-        scan.first = first_from(reader, search->since_ms - ZONE_MAX_MS);
+        scan.first = times_first_from(reader, search->since_ms - ZONE_MAX_MS);
     if (search->until_ms != INT64_MAX)
-        scan.end = first_from(reader, search->until_ms + ZONE_MAX_MS);
+        scan.end = times_end_before(reader, search->until_ms + ZONE_MAX_MS);
     buf_init(&scan.scratch, 4 * (size_t)CHAT_TEXT_MAX);
     buf_init(&scan.named, CHAT_TEXT_MAX + FILE_NAMES_MAX);
     struct filter_query query;

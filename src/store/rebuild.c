@@ -71,6 +71,8 @@ static int empty_tables(struct event_store *store, struct errmsg *errmsg)
     if (rv == 0 && accounts_table_open(txn, 0, &accounts) == 0) rv = mdb_drop(txn, accounts, 0);
     MDB_val deletions = val_of("deletions", strlen("deletions"));
     if (rv == 0) rv = mdb_del(txn, store->meta, &deletions, NULL);
+    MDB_val set_backs = val_of("set backs", strlen("set backs"));
+    if (rv == 0 || rv == MDB_NOTFOUND) rv = mdb_del(txn, store->meta, &set_backs, NULL);
     if (rv == 0 || rv == MDB_NOTFOUND) rv = derived_put(store, txn, 0);
     return event_store_finish(store, txn, rv, "empty the derived tables", REBUILD_BYTES, errmsg);
 }

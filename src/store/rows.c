@@ -4,6 +4,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/wire.h"
 #include "chat/changes.h"
 
 void rows_init(struct rows *rows, size_t max)
@@ -464,8 +465,8 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
     MDB_dbi table;
     struct accounts *all = NULL;
     int rv = accounts_table_open(txn, MDB_CREATE, &table);
-    if (rv == 0 && event->kind == EVENT_ROOM_DELETED && accounts_table_read(txn, &all) != 0)
-        rv = MDB_CORRUPTED;
+    bool needs_all = event->kind == EVENT_ROOM_DELETED || event->kind == EVENT_TIME_SET_BACK;
+    if (rv == 0 && needs_all && accounts_table_read(txn, &all) != 0) rv = MDB_CORRUPTED;
     for (size_t place = 0; rv == 0 && accounts_next_subjects(all, event, &place, &subjects);) {
         for (size_t i = 0; rv == 0 && i < subjects.count; i++)
             rv = change_account(txn, table, &subjects.ids[i], event, &erasures);
@@ -520,6 +521,37 @@ static int put_settings(struct rows *rows, const struct event_store *store, MDB_
     return rv != 0 ? rv : meta_put(store, txn, "settings", value, sizeof value);
 }
 
+/* ---- corrections of the time ---- */
+
+int set_backs_get(const struct event_store *store, MDB_txn *txn, struct slice *list)
+{
+    MDB_val key = val_of("set backs", strlen("set backs"));
+    MDB_val data;
+    *list = slice_of("");
+    int rv = mdb_get(txn, store->meta, &key, &data);
+    if (rv != 0 || data.mv_size < 4) return rv == MDB_NOTFOUND ? 0 : ERR_DATA;
+    struct slice found = slice_make(data.mv_data, data.mv_size - 4);
+    if (little_load_u32(found.at + found.len) != crc32c(found)) return ERR_DATA;
+    *list = found;
+    return 0;
+}
+
+static int put_set_back(const struct event_store *store, MDB_txn *txn, const struct event *event)
+{
+    struct slice list;
+    struct event before;
+    if (set_backs_get(store, txn, &list) != 0 ||
+        get_event(store, txn, event->number - 1, &before) != 0)
+        return MDB_CORRUPTED;
+    LOCAL_BUF(value, SIZE_MAX / 2);
+    buf_add(&value, list);
+    wire_put_u64(&value, event->number);
+    wire_put_u64(&value, (uint64_t)before.at_ms);
+    wire_put_u64(&value, (uint64_t)event->at_ms);
+    wire_put_u32(&value, crc32c(buf_slice(&value)));
+    return meta_put(store, txn, "set backs", value.at, value.len);
+}
+
 /* ---- all rows ---- */
 
 static int put_change(struct rows *rows, const struct event_store *store, MDB_txn *txn,
@@ -531,6 +563,7 @@ static int put_change(struct rows *rows, const struct event_store *store, MDB_tx
     if (change->event.kind == EVENT_SETTINGS_SHARED)
         return put_settings(rows, store, txn, change->event.number);
     rv = is_deletion_kind(change->event.kind) ? put_deletions(store, txn, &change->event) : 0;
+    if (change->event.kind == EVENT_TIME_SET_BACK) rv = put_set_back(store, txn, &change->event);
     if (rv != 0) return rv;
     return changes_accounts(change->event.kind) ? put_account(rows, store, txn, &change->event)
                                                 : erase_replaced(store, txn, change);

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "store/read_all.h"
+#include "store/times.h"
 
 enum { SCAN_EVENTS = 100 * 1000 }; /* that one call reads, so that no read stays open for long */
 
@@ -51,6 +52,7 @@ static struct event find_expired(struct reading *reading, const struct chat_room
         reading->rv = event_reader_room_before(reading->reader, chat_room_name(room), seq + 1, 1,
                                                keep_event, &event);
         if (reading->rv != 0) break;
+        event.at_ms = times_corrected(reading->reader, &event, reading->now_ms);
         if (event.seq == seq && retention_is_over(seconds, event.at_ms, reading->now_ms))
             found = event;
         else

@@ -9,6 +9,7 @@
 
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
+#include "store/times.h"
 
 enum { PROGRESS_EVERY = 8192 };
 
@@ -322,6 +323,10 @@ static int check_meta(struct verify *verify, const struct deletions *stored)
     if (settings_number_get(verify->walk.store, verify->walk.txn, &number) != 0 ||
         number != verify->walk.chat->last_settings)
         return bad_row(verify, 0, "does not name the last shared settings");
+    struct slice set_backs;
+    if (set_backs_get(verify->walk.store, verify->walk.txn, &set_backs) != 0 ||
+        set_backs_total_ms(set_backs) != verify->walk.chat->set_back_ms)
+        return bad_row(verify, 0, "does not list the corrections of the time");
     return memcmp(wanted, found, sizeof found) == 0
                ? 0
                : bad_row(verify, 0, "has a retention time or purges that no event has set");

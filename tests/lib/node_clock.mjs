@@ -1,4 +1,4 @@
-// A wall clock for running nodes that a test can move ahead. Start the nodes with its `env`.
+// A wall clock for running nodes that a test can move. Start the nodes with its `env`.
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -32,7 +32,7 @@ export class NodeClock {
 
   pass(minutes) {
     this.minutes += minutes;
-    fs.writeFileSync(`${this.file}.new`, `+${this.minutes}m\n`);
+    fs.writeFileSync(`${this.file}.new`, `${this.minutes < 0 ? '' : '+'}${this.minutes}m\n`);
     fs.renameSync(`${this.file}.new`, this.file);
   }
 }

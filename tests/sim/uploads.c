@@ -131,7 +131,9 @@ static void on_appended(struct users *users, const struct soon *soon)
 static int64_t time_at(const struct client *client)
 {
     const struct computer *computer = &client->users->simulation->computers[client->place];
-    return clock_wall_ms() + computer->process.clock_wrong_ms;
+    int64_t now_ms = clock_wall_ms() + computer->process.clock_wrong_ms;
+    const struct chat *chat = &computer->chat;
+    return (now_ms > chat->at_ms ? now_ms : chat->at_ms) + chat->set_back_ms;
 }
 
 static void begin(struct client *client)

@@ -84,6 +84,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_SLACK_USER_SET, OPERATOR, ""},
                  {EVENT_CONTACT_SET, OPERATOR, ""},
                  {EVENT_SLACK_CHANNEL_SET, OPERATOR, ""},
+                 {EVENT_TIME_SET_BACK, OPERATOR, ""},
                  {EVENT_PURGE_ENDED, OPERATOR, ""}};
     bool is_covered[EVENT_KINDS] = {false};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -78,6 +78,7 @@ static const char *some_body(const struct fixture *fixture, enum event_kind kind
         return body_of("%" PRIu64 " %" PRId64, about->seq, about->at_ms);
     if (kind == EVENT_PURGE_ENDED) return body_of("%" PRIu64, chat->deletions.purges[0].number);
     if (kind == EVENT_SETTINGS_SHARED) return body_of("%" PRIu64 " [ui]", chat->last_settings);
+    if (kind == EVENT_TIME_SET_BACK) return body_of("%" PRId64, chat->at_ms - 1);
     if (kind == EVENT_DESCRIPTION_REMOVED) return DESCRIPTION_SHOWN;
     for (unsigned tries = 0; tries < 1000; tries++) {
         const char *body = bodies[draw(sizeof bodies / sizeof *bodies)];

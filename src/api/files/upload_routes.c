@@ -8,7 +8,6 @@
 #include "api/access.h"
 #include "api/files/upload.h"
 #include "api/input.h"
-#include "base/clock.h"
 #include "base/json.h"
 
 /* The file would be stored compressed, under its plain name. */
@@ -68,7 +67,7 @@ void handle_exact_upload(struct request_context *ctx, const struct http_request 
 {
     struct ticket ticket;
     if (access_is_foreign(ctx, request) || is_encoded(ctx, request)) return;
-    if (ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], clock_wall_ms()))
+    if (ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], upload_now_ms(ctx->thread)))
         upload_exact(ctx, request, &ticket);
     else
         reject_ticket(ctx);
@@ -96,7 +95,8 @@ void handle_pieces(struct request_context *ctx, const struct http_request *reque
     if (is_encoded(ctx, request)) return;
     if (ctx->method != HTTP_METHOD_PUT)
         context_respond(ctx, &(struct http_response){.status = 204, .headers = preflight});
-    else if (!ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0], clock_wall_ms()))
+    else if (!ticket_read(&ticket, &ctx->thread->keys, ctx->match.values[0],
+                          upload_now_ms(ctx->thread)))
         reject_ticket(ctx);
     else if (!read_offset(&offset, &ctx->api->input, request->query, ticket.size))
         context_error(ctx, 400, "bad_parameter",

@@ -5,7 +5,6 @@
  * the last piece. No node keeps any state but the bytes.
  */
 #include "api/slack/call.h"
-#include "base/clock.h"
 #include "base/text.h"
 #include "chat/media.h"
 #include "node/worker/upload_rules.h"
@@ -150,7 +149,7 @@ static void read_next_file(struct slack_call *call)
     if (call->files_read == json_count(json_get(call->arguments, "files"))) {
         send_files(call);
     } else if (ticket_read(ticket, &thread->keys, file_id_at(call, call->files_read),
-                           clock_wall_ms()) &&
+                           upload_now_ms(thread)) &&
                ticket->payer == upload_begin(thread, &call->post.bot, slice_of("")).payer) {
         take_title(call);
         call->file = (struct file_info){

@@ -2,24 +2,41 @@
 
 #include <stdlib.h>
 
+#include "base/clock.h"
 #include "node/worker/history.h"
 #include "slack/message.h"
+#include "store/times.h"
 
-enum { NEIGHBOURS_MAX = 4096 }; /* messages that a lookup reads in each direction */
+enum { NEIGHBOURS_MAX = 4096 };       /* messages that a lookup reads in each direction */
+enum { CLIENT_AHEAD_MS = 60 * 1000 }; /* how far a client's clock may be ahead of ours */
 
 struct lookup {
     int64_t wanted_us;
-    int64_t (*key_of)(const struct event *message); /* what bisect compares with wanted_us */
-    bool is_too_late;                               /* the message that bisect has just read */
-    uint64_t last_number, last_seq;                 /* of the last message before wanted_us */
-    uint64_t found;                                 /* number of the message with that ts */
+    bool is_by_time; /* wanted_us may be a time instead of a ts */
+    struct event_reader *reader;
+    bool is_too_late;               /* the message that bisect has just read */
+    uint64_t last_number, last_seq; /* of the last message before wanted_us */
+    uint64_t found;                 /* number of the message with that ts */
 };
+
+/* Clients take a ts for the message's time, but an older ts ends with a number. After a wrong date,
+ * each ts stays ahead, so a time from a client's clock is compared with the real time. */
+static int64_t time_us(const struct lookup *lookup, const struct event *message)
+{
+    struct slice list = event_reader_set_backs(lookup->reader);
+    int64_t now_ms = clock_wall_ms(), wanted_ms = lookup->wanted_us / 1000;
+    for (struct set_back back; set_backs_pop(&list, &back);)
+        if (wanted_ms < back.from_ms && wanted_ms < now_ms + CLIENT_AHEAD_MS)
+            return times_corrected(lookup->reader, message, now_ms) * 1000;
+    return message->version >= FORMAT_TS ? ts_of(message) : message->at_ms * 1000;
+}
 
 static bool on_probe(void *owner, const struct event *message, struct slice bytes)
 {
     struct lookup *lookup = owner;
     (void)bytes;
-    lookup->is_too_late = lookup->key_of(message) >= lookup->wanted_us;
+    int64_t key_us = lookup->is_by_time ? time_us(lookup, message) : ts_of(message);
+    lookup->is_too_late = key_us >= lookup->wanted_us;
     if (lookup->is_too_late) return false;
     lookup->last_number = message->number;
     lookup->last_seq = message->seq;
@@ -29,7 +46,7 @@ static bool on_probe(void *owner, const struct event *message, struct slice byte
 /* Sets last_number and last_seq. */
 static void bisect(const struct post *post, const struct room_access *room, struct lookup *lookup)
 {
-    struct event_reader *reader = post->thread->reader;
+    struct event_reader *reader = lookup->reader = post->thread->reader;
     struct event_meta meta;
     if (room == NULL || event_reader_begin(reader, &meta) != 0) return;
     for (uint64_t low = 0, high = meta.number; low < high;) {
@@ -59,7 +76,7 @@ static uint64_t find_in_order(const struct post *post, int64_t ts_us)
 {
     struct event_reader *reader = post->thread->reader;
     struct room_access *room = web_thread_room(post->thread, &post->bot, buf_slice(&post->room));
-    struct lookup lookup = {.wanted_us = ts_us, .key_of = ts_of};
+    struct lookup lookup = {.wanted_us = ts_us};
     bisect(post, room, &lookup);
     if (room != NULL && event_reader_begin(reader, NULL) == 0) {
         (void)event_reader_after(reader, room, lookup.last_number, NEIGHBOURS_MAX, on_neighbour,
@@ -102,16 +119,10 @@ uint64_t post_find_ts(const struct post *post, struct slice ts)
     return is_exact ? post_find(post, slack_time_us(ts)) : 0;
 }
 
-/* Clients take a ts for the message's time, but an older ts ends with a number. */
-static int64_t time_us(const struct event *message)
-{
-    return message->version >= FORMAT_TS ? ts_of(message) : message->at_ms * 1000;
-}
-
 uint64_t post_find_before(const struct post *post, int64_t at_ms)
 {
     struct room_access *room = web_thread_room(post->thread, &post->bot, buf_slice(&post->room));
-    struct lookup lookup = {.wanted_us = at_ms * 1000, .key_of = time_us};
+    struct lookup lookup = {.wanted_us = at_ms * 1000, .is_by_time = true};
     bisect(post, room, &lookup);
     room_access_unref(room);
     return lookup.last_number;

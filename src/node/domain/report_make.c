@@ -119,6 +119,7 @@ struct report *report_make(const struct report_input *input)
     report->draining = stats->draining;
     report->events = input->chat->number;
     report->last_event_ms = input->chat->at_ms;
+    report->set_back_ms = input->chat->set_back_ms;
     report->durable = stats->durable;
     report->rooms = input->chat->public_count;
     report->people = presence_total(node_presence(input->node));

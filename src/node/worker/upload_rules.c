@@ -17,6 +17,14 @@ static const char *size_text(struct errmsg *out, uint64_t size)
     return out->text;
 }
 
+int64_t upload_now_ms(const struct web_thread *thread)
+{
+    const struct report *report = thread->report;
+    int64_t now_ms = clock_wall_ms();
+    if (report == NULL) return now_ms;
+    return (now_ms > report->last_event_ms ? now_ms : report->last_event_ms) + report->set_back_ms;
+}
+
 /* A stranger can take a new name or cookie at any time, so the address pays. */
 struct ticket upload_begin(const struct web_thread *thread, const struct principal *principal,
                            struct slice address)
@@ -29,10 +37,7 @@ struct ticket upload_begin(const struct web_thread *thread, const struct princip
         ticket.per_day = thread->config->files.stranger_per_day;
     }
     crypto_random(random, sizeof random);
-    /* Its deadline is in the chat's time, which stays ahead after a leader's clock was. */
-    int64_t now_ms = clock_wall_ms(),
-            chat_ms = thread->report == NULL ? 0 : thread->report->last_event_ms;
-    file_id_make(&ticket.id, now_ms > chat_ms ? now_ms : chat_ms, random);
+    file_id_make(&ticket.id, upload_now_ms(thread), random);
     return ticket;
 }
 

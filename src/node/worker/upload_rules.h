@@ -4,6 +4,8 @@
 #include "chat/outcome.h"
 #include "node/worker/web_thread.h"
 
+/* The time for the ids and deadlines of files (chat/files.h). */
+int64_t upload_now_ms(const struct web_thread *thread);
 /* Returns a ticket with a new id and the principal's allowance, but without name and size.
  * `address` is from conn_ip. */
 struct ticket upload_begin(const struct web_thread *thread, const struct principal *principal,

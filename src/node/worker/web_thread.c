@@ -470,8 +470,9 @@ void web_thread_free(struct web_thread *thread)
 struct directory web_thread_directory(const struct web_thread *thread)
 {
     struct directory directory = {.accounts = thread->accounts, .now_ms = clock_wall_ms()};
-    if (thread->report != NULL)
-        memcpy(directory.cluster, thread->report->cluster.id, sizeof directory.cluster);
+    if (thread->report == NULL) return directory;
+    directory.reached_ms = thread->report->cluster.reached_ms;
+    memcpy(directory.cluster, thread->report->cluster.id, sizeof directory.cluster);
     return directory;
 }
 
