@@ -243,16 +243,21 @@ static bool may_set_back(const struct chat *chat, struct slice body, int64_t to_
            to_ms <= chat->at_ms && chat->set_back_ms + chat->at_ms - to_ms <= AT_MS_MAX;
 }
 
+static enum chat_rejection judge_set_back(const struct chat *chat, const struct command *command)
+{
+    const struct account *sender = accounts_find(chat->accounts, &command->sender_id);
+    if (sender != NULL && sender->role != ROLE_OPERATOR) return CHAT_FORBIDDEN;
+    return may_set_back(chat, command->text, time_of(chat, command)) ? CHAT_ACCEPTED
+                                                                     : CHAT_FORBIDDEN;
+}
+
 static enum chat_rejection judge_state(const struct chat *chat, const struct command *command)
 {
     int64_t at_ms = time_of(chat, command);
     if (!file_list_is_in_time(command->files, at_ms + chat->set_back_ms)) return CHAT_UPLOAD_GONE;
     enum chat_rejection rejection = accounts_judge(chat->accounts, command);
     if (rejection != CHAT_ACCEPTED || is_account_kind(command->kind)) return rejection;
-    if (command->kind == EVENT_TIME_SET_BACK)
-        return command_is_by_operator(command) && may_set_back(chat, command->text, at_ms)
-                   ? CHAT_ACCEPTED
-                   : CHAT_FORBIDDEN;
+    if (command->kind == EVENT_TIME_SET_BACK) return judge_set_back(chat, command);
     if (command->kind == EVENT_SETTINGS_SHARED) {
         struct slice body = command->text;
         uint64_t replaced = 0;

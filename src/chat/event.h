@@ -28,7 +28,8 @@
  *   files            bin      from version 3 on, and only if there are any: a list (files.h). It is
  *                             erased with the body
  *   mentions         bin      the same from version 4 on: a list (mentions.h)
- *   at_ms            uint     the command's time, or the previous event's if that is later
+ *   at_ms            uint     the command's time, or the previous event's if that is later.
+ *                             A time_set_back has the earlier of the two
  *   or times         array    at_ms and ts_offset (ts.h), if that is not 0. Only from data format 5
  *                             on, where an import also adds it to messages of older versions
  *   previous_at_ms   uint     time of the previous message in the room, not counting those that

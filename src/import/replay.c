@@ -582,7 +582,7 @@ static void take_item(struct replay *replay, struct spool_item *item)
         replay->twins_count = replay->twins_end = 0;
         replay->is_deleted = false;
     }
-    /* Times never go back, so one from the future would be the time of all new messages. */
+    /* A time from the future would bring a wrong date into the history. */
     import->at_ms = item->at_us / 1000 < import->now_ms ? item->at_us / 1000 : import->now_ms;
     past_copy(import, import->at_ms);
     if (item->kind == SPOOL_DELETION && !replay->is_deleted)

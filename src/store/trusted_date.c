@@ -10,9 +10,11 @@
 #include "chat/account.h"
 
 enum { JITTER_MS = 1000, SAVE_EVERY_MS = 10 * 60 * 1000, FILE_SIZE = 64 };
+#define YEAR_2020_MS INT64_C(1577836800000)
 
 int64_t trusted_date_update(struct trusted_date *date, int64_t wall_ms, uint64_t now_ms)
 {
+    if (wall_ms < YEAR_2020_MS) return wall_ms;
     if (date->offset_ms == 0) date->offset_ms = wall_ms - (int64_t)now_ms;
     int64_t jump_ms = wall_ms - (int64_t)now_ms - date->offset_ms;
     if (llabs(jump_ms) > JITTER_MS) date->offset_ms += jump_ms;
@@ -64,6 +66,7 @@ void trusted_date_add(struct buf *out, struct trusted_date date)
 {
     int64_t wall_ms = clock_wall_ms();
     (void)trusted_date_update(&date, wall_ms, clock_ms());
+    if (wall_ms < YEAR_2020_MS) wall_ms = date.offset_ms + (int64_t)clock_ms();
     buf_printf(out, "%" PRId64 " %" PRId64 " %" PRId64 "\n", wall_ms - wall_ms % SAVE_EVERY_MS,
                date.ahead_ms, date.until_ms);
 }

@@ -3,6 +3,7 @@
  * It is the wall clock, except after that has jumped ahead by more than a day. Then it continues
  * from the date before the jump, until the new date has lasted a day or the clock returns. A node
  * cannot tell a jump from a long pause, so the same holds after it was stopped for over a day.
+ * A date before 2020 comes from a dead battery, so the return from it is not a jump.
  *
  * Use it only to delete. Credentials are refused by the wall clock, which also dates new messages.
  *

@@ -55,7 +55,8 @@ class Chat {
   }
 
   async texts(where = '/api/rooms/lobby/messages') {
-    return (await this.must(`GET ${where}`)).messages.map(({ text }) => text);
+    const { messages, results } = await this.must(`GET ${where}`);
+    return (messages ?? results).map(({ text }) => text);
   }
 
   async expect(texts, where) {
@@ -161,6 +162,13 @@ test('a dead battery sets nothing back, and revives no session', limit, async t 
     assert.equal(await chat.say('tea behind'), last);
     assertError(await ask(chat.node, 'GET /api/me', chat.session), 401);
   }
+});
+
+test('the return from 1970 is not a jump, so backup.command does not wait', limit, async t => {
+  const chat = await Chat.open(t);
+  await chat.restartAt(IN_1970);
+  await chat.restartAt(0);
+  assert.equal((await chat.node.status()).date_jump, null);
 });
 
 test('a clock that falls into a long pause makes no message expire early', limit, async t => {

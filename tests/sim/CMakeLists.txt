@@ -35,7 +35,7 @@ target_link_libraries(test_counts PRIVATE livetea_oracle)
 add_library(livetea_simulation OBJECT ../lib/faulty_io.c ../../src/offline/fresh_dir.c
     checker.c checker_accounts.c checker_changes.c checker_files.c checker_rooms.c commands.c
     computer.c computer_counts.c computer_files.c bad_events.c data_faults.c healings.c ledger.c
-    directory.c disk_log.c faults.c file_disk.c file_faults.c forming.c
+    dates.c directory.c disk_log.c faults.c file_disk.c file_faults.c forming.c
     lines.c loop.c names.c network.c nodes.c operator.c pages.c process.c raft_disk.c restoring.c
     rooms.c run.c schedule.c simulation.c sockets.c team.c tourist.c uploads.c users.c)
 target_include_directories(livetea_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})

@@ -351,6 +351,7 @@ static void scan_reference(struct checker *checker)
             checker_found(checker, CHECKER_LOG_ORDER, "number %" PRIu64 " behind %" PRIu64,
                           line->number, number);
         number = line->number;
+        if (line->is_of_leader) continue;
         check_text(checker, line);
         struct command *command = find(checker, line->id);
         if (command == NULL) {

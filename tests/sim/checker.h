@@ -163,6 +163,7 @@ struct checker_line { /* of a log */
     uint64_t about;  /* number of the message that it changes or answers */
     uint64_t thread; /* number of the first message of its thread, or of the removed reply's */
     bool is_broadcast;
+    bool is_of_leader; /* no client has sent it */
     unsigned client, emoji;
     unsigned account; /* the client whose account it changes */
     uint64_t link;    /* number of the invitation or the password that it names */

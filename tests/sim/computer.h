@@ -38,6 +38,7 @@ struct computer {
     bool is_odd;        /* somebody has touched its directory */
     int exit_code;      /* of the last process: -1 if it was killed */
     char last_words[1024];
+    int64_t date_wrong_ms; /* the part of process.clock_wrong_ms that dates.c has added */
 
     unsigned told[CLUSTER_OTHER_HISTORY + 1];        /* cluster events by kind */
     char heir[NODE_NAME_MAX + 1];                    /* who last took over leadership from it */

@@ -94,6 +94,7 @@ static struct checker_line tour_line(const struct event *event)
 {
     struct checker_line line = {
         .number = event->number, .kind = TOURS, .room = ROOMS, .client = OPERATOR};
+    line.is_of_leader = !is_of_tour(event);
     memcpy(&line.id, event->id.bytes, sizeof line.id);
     memcpy(&line.digest, event->digest.bytes, sizeof line.digest);
     return line;
@@ -101,7 +102,7 @@ static struct checker_line tour_line(const struct event *event)
 
 struct checker_line users_line(const struct event *event)
 {
-    if (is_of_tour(event)) return tour_line(event);
+    if (is_of_tour(event) || event->kind == EVENT_TIME_SET_BACK) return tour_line(event);
     struct checker_line line = {.number = event->number,
                                 .kind = kind_of(event),
                                 .about = event->about,

@@ -11,6 +11,7 @@
 #include "cluster/node_state.h"
 #include "computer_counts.h"
 #include "data_faults.h"
+#include "dates.h"
 #include "file_faults.h"
 #include "forming.h"
 #include "operator.h"
@@ -131,6 +132,8 @@ static bool finish(struct simulation *simulation, struct run_result *result)
     if (!settle(simulation, result)) return false;
     prove(simulation, result);
     finish_tour(simulation);
+    if (!come_to_rest(simulation)) return false;
+    dates_check(simulation);
     return come_to_rest(simulation) && (!simulation->has_files || finish_files(simulation));
 }
 
@@ -250,6 +253,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
     struct schedule *schedule = &simulation->schedule;
     unsigned count = (unsigned)draw_between(schedule, FAULTS_MIN, FAULTS_MAX);
     for (unsigned i = 0; i < count && !schedule->is_halted; i++) {
+        dates_begin(simulation);
         bool is_double = draw_chance(schedule, 30);
         simulation->interruptions_left = draw_chance(schedule, INTERRUPT_PERCENT) ? 3 : 0;
         for (unsigned k = 0; k <= (unsigned)is_double; k++) {
@@ -266,6 +270,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         uint64_t most_ms = draw_chance(schedule, 15) ? LASTS_LONG_MS : LASTS_MS;
         simulation_run(simulation, draw_between(schedule, 500, most_ms));
         if (draw_chance(schedule, OUTLOOK_PERCENT)) faults_try_outlook(simulation);
+        dates_repair(simulation);
         faults_repair(simulation);
         if (i + 1 < count) simulation_run(simulation, draw_between(schedule, 100, 2500));
         if (i + 1 == count || draw_chance(schedule, 70)) data_faults_end_clone(simulation);

@@ -94,6 +94,7 @@ struct simulation {
     char complaint[1100]; /* a node that exited for no good reason; empty: none */
     uint64_t kills, exits, elections, gaps, searched_again, found, changes, rejoined, outlooks,
         backups, restored;
+    uint64_t wrong_dates;    /* that dates.h has begun */
     uint64_t links_used_up;  /* clients who came too late for an invitation */
     uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
     uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */

@@ -103,8 +103,12 @@ static void mark(struct rooms *rooms, struct room *room)
  * message before the first one, but only if that is less than two days older. */
 static int64_t shown_since_ms(const struct room *room)
 {
-    if (room->recent.count == 0) return clock_wall_ms();
-    return recent_at(&room->recent, 0)->event.at_ms - 2 * DAY_MS;
+    int64_t since_ms = clock_wall_ms();
+    for (size_t i = 0; i < room->recent.count; i++) { /* the first one may have a wrong date */
+        int64_t at_ms = recent_at(&room->recent, i)->event.at_ms - 2 * DAY_MS;
+        if (at_ms < since_ms) since_ms = at_ms;
+    }
+    return since_ms;
 }
 
 /* A topic whose zone has the same offsets from `since_ms` on. */
