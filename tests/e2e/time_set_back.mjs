@@ -15,16 +15,21 @@ import { Guest, addPerson, ask, must, operate, signIn, startTeam } from '../lib/
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000), skip: NodeClock.skip };
-const DAY_MS = 86_400_000, DAY_MINUTES = 1440, SWEEP_MS = 1500;
+const DAY_MS = 86_400_000,
+  DAY_MINUTES = 1440,
+  SWEEP_MS = 1500;
 const IN_1970 = 2 - Math.floor(Date.now() / DAY_MS);
+const clock = new NodeClock();
 
-/** A cluster with one clock, and a person who writes in its lobby. */
+/** A cluster on that clock, and a person who writes in its lobby. */
 class Chat {
-  clock = new NodeClock();
+  constructor() {
+    this.move(0);
+  }
 
   static async open(t, nodes = 1) {
     const chat = new Chat();
-    chat.cluster = await startTeam({ nodes, empty: true, env: chat.clock.env });
+    chat.cluster = await startTeam({ nodes, empty: true, env: clock.env });
     t.after(() => chat.cluster.down());
     chat.session = await addPerson(chat.cluster, 'kari', { role: 'admin' });
     chat.token = (await must(chat.node, 'POST /api/me/token', chat.session)).token;
@@ -32,11 +37,21 @@ class Chat {
     return chat;
   }
 
-  get node() { return this.cluster.nodes[0]; }
-  get now() { return Date.now() + this.clock.minutes * 60_000; }
-  move(days) { this.clock.pass(days * DAY_MINUTES - this.clock.minutes); }
-  must(what, body) { return must(this.node, what, this.token, body); }
-  cli(...args) { return outputOf(this.cluster.cli(args)); }
+  get node() {
+    return this.cluster.nodes[0];
+  }
+  get now() {
+    return Date.now() + clock.minutes * 60_000;
+  }
+  move(days) {
+    clock.pass(days * DAY_MINUTES - clock.minutes);
+  }
+  must(what, body) {
+    return must(this.node, what, this.token, body);
+  }
+  cli(...args) {
+    return outputOf(this.cluster.cli(args));
+  }
 
   async restartAt(days) {
     await Promise.all(this.cluster.up.map(node => node.stop()));
@@ -50,7 +65,8 @@ class Chat {
   }
 
   async sayOnTime(text) {
-    const earliest = this.now - 1000, at = await this.say(text);
+    const earliest = this.now - 1000,
+      at = await this.say(text);
     assert.ok(at >= earliest && at <= this.now + 1000, `${text}: ${new Date(at).toISOString()}`);
   }
 
@@ -60,7 +76,10 @@ class Chat {
   }
 
   async expect(texts, where) {
-    await until(`the messages are ${texts}`, async () => `${await this.texts(where)}` === `${texts}`);
+    await until(
+      `the messages are ${texts}`,
+      async () => `${await this.texts(where)}` === `${texts}`,
+    );
   }
 
   async crossWrongDate(days = 400) {
@@ -113,7 +132,8 @@ test("searches, day lines and Slack's API work across a wrong date", limit, asyn
   assert.equal(html.match(/class="day"/g).length, 4);
 
   const history = async range =>
-    (await must(chat.node, `GET /api/conversations.history?channel=lobby&${range}`, token)).messages;
+    (await must(chat.node, `GET /api/conversations.history?channel=lobby&${range}`, token))
+      .messages;
   const all = (await history('')).map(({ ts }) => ts).reverse();
   assert.deepEqual(all, [...new Set(all)].sort());
   assert.equal((await history(`oldest=${all[1]}`)).length, 21);
@@ -121,8 +141,22 @@ test("searches, day lines and Slack's API work across a wrong date", limit, asyn
   assert.equal((await history(`latest=${seconds}`)).length, 3);
 });
 
+test('a note from the wrong date is shown once', limit, async t => {
+  const chat = await Chat.open(t);
+  await addPerson(chat.cluster, 'ola');
+  await chat.restartAt(400);
+  await chat.must('POST /api/rooms', { name: 'plans', members: ['ola'] });
+  const say = text => chat.must('POST /api/rooms/plans/messages', { text });
+  await say('under the wrong date');
+  await chat.restartAt(0);
+  for (const text of ['one', 'two', 'three']) await say(text);
+  const guest = await new Guest(chat.node).signIn('kari');
+  assert.equal((await guest.open('/plans')).html.match(/ added /g).length, 1);
+});
+
 test('no credential is prolonged, and no upload is revived', limit, async t => {
-  const chat = await Chat.open(t), { node, token } = chat;
+  const chat = await Chat.open(t),
+    { node, token } = chat;
   const unsent = await upload(node, 'old.txt', Buffer.from('old'), { token });
   await chat.restartAt(400);
   const session = await signIn(node, 'kari');
@@ -185,7 +219,8 @@ test('a clock that falls into a long pause makes no message expire early', limit
 });
 
 test('backups, exports and merges carry the correction', limit, async t => {
-  const chat = await Chat.open(t), at = name => path.join(chat.cluster.dir, name);
+  const chat = await Chat.open(t),
+    at = name => path.join(chat.cluster.dir, name);
   await chat.crossWrongDate();
   await pause(1100);
   const seconds = Math.floor(Date.now() / 1000) - start;
@@ -221,7 +256,7 @@ test('in data format 4, the time recovers with finish-upgrade', limit, async t =
     return;
   }
   const chat = new Chat();
-  chat.cluster = await Cluster.prepare({ nodes: 1, env: chat.clock.env });
+  chat.cluster = await Cluster.prepare({ nodes: 1, env: clock.env });
   t.after(() => chat.cluster.down());
   const say = async () => Date.parse((await chat.node.post('lobby', 'tea')).at);
   chat.node.program = program;
