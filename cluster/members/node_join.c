@@ -417,7 +417,7 @@ static void on_response_member(struct node *node, const char *where,
     ask_moved(node, response);
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
-    if (response->verdict == MEMBERSHIP_ADMITTED && is_lost) node_take_told(node, response);
+    if (response->index > 0 && is_lost) node_take_told(node, response);
     if (response->verdict == MEMBERSHIP_REMOVED && response->index > node_joined(node))
         on_unlisted(node, response);
 }

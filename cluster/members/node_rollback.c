@@ -67,10 +67,22 @@ bool node_is_in_doubt(const struct node *node)
     return node->rollback.is_copied || node->rollback.file.booted_ms != 0 || waits_after_move(node);
 }
 
+static bool waits_after_boot(const struct node *node)
+{
+    uint64_t booted_ms = node->rollback.file.booted_ms, limit_ms = node->options.boot_wait_ms;
+    return booted_ms != 0 && (limit_ms == UINT32_MAX || clock_ms() < booted_ms + limit_ms);
+}
+
+/* After cluster.boot_wait, only the voters that are up count. */
+static bool waits_for_absent(const struct node *node)
+{
+    return node->rollback.is_copied || waits_after_boot(node) || waits_after_move(node);
+}
+
 static bool stays_out(const struct node *node)
 {
     return !node->rollback.has_heard &&
-           (node_is_old(node) || node->rollback.file.booted_ms != 0 || waits_after_move(node));
+           (node_is_old(node) || waits_after_boot(node) || waits_after_move(node));
 }
 
 static bool is_only_voter(const struct node *node)
@@ -219,6 +231,7 @@ static bool has_heard_enough(const struct node *node, uint64_t now_ms)
 {
     size_t others = 0, heard = 0, sound = 0;
     if (node->rollback.has_led_alone) return false;
+    if (!waits_for_absent(node)) return true;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         if (!node_votes(node, other->id)) continue;
@@ -228,7 +241,7 @@ static bool has_heard_enough(const struct node *node, uint64_t now_ms)
     }
     if (others > 0) return heard == others || 2 * sound > others + node_votes(node, node->id);
     if (!is_only_voter(node) || node_is_old(node)) return false;
-    return node->rollback.file.booted_ms == 0 || now_ms >= node->rollback.since_ms + ALONE_MS;
+    return !waits_after_boot(node) || now_ms >= node->rollback.since_ms + ALONE_MS;
 }
 
 static void enter_term(struct node *node)
@@ -251,6 +264,7 @@ static bool has_all_committed(const struct node *node, struct log_end end)
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         if (!node_votes(node, other->id) || is_emptied(other)) continue;
+        if (!neighbour_is_up(other) && !waits_for_absent(node)) continue;
         if (is_newer(other->last.log_end, end) || other->last.stored_index > end.index)
             return false;
     }
@@ -358,22 +372,14 @@ static void report(struct node *node, uint64_t now_ms)
                      over == HEALING_OLD ? "Its data was an older copy, and it has caught up."
                                          : "The wait after its start is over.");
     }
+    bool follows = node->rollback.has_heard && node_has_leader(node);
     if (cause == HEALING_OLD && node->rollback.has_heard)
         node_healing(node, cause, HEALING_REPAIRS, "Its data is an older copy. It catches up.");
-    else if (cause != HEALING_CAUSES && now_ms - node->started_ms >= HEARTBEAT_AWAY_MS)
+    else if (cause != HEALING_CAUSES && !follows && now_ms - node->started_ms >= HEARTBEAT_AWAY_MS)
         report_wait(node, cause, now_ms);
 }
 
 /* ---- time ---- */
-
-static void limit_boot_wait(struct node *node, uint64_t now_ms)
-{
-    uint64_t booted_ms = node->rollback.file.booted_ms, limit_ms = node->options.boot_wait_ms;
-    if (booted_ms == 0 || limit_ms == UINT32_MAX || now_ms < booted_ms + limit_ms) return;
-    log_warn("the wait after the boot ends unconfirmed", "boot_wait_ms=%" PRIu64, limit_ms);
-    node->rollback.file.booted_ms = 0;
-    save(node);
-}
 
 /* The members admit it again only if its events are theirs. A stand-by cannot help at all. */
 static void check_old_only_voter(struct node *node, uint64_t now_ms)
@@ -388,7 +394,6 @@ static void check_old_only_voter(struct node *node, uint64_t now_ms)
 void node_rollback_tick(struct node *node, uint64_t now_ms)
 {
     struct rollback *rollback = &node->rollback;
-    limit_boot_wait(node, now_ms);
     if (node_is_old(node) && is_only_voter(node)) check_old_only_voter(node, now_ms);
     if (node_is_in_doubt(node)) {
         if (!rollback->has_heard && has_heard_enough(node, now_ms)) enter_term(node);

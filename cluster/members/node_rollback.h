@@ -1,7 +1,7 @@
 /* Keeps a node that may have forgotten votes or entries from doing harm, and lets it catch up. This
  * follows the recovery of Viewstamped Replication. A node is in doubt for these reasons:
  *
- *   boot  Its disk may be an old image. This doubt ends after cluster.boot_wait at the latest.
+ *   boot  Its disk may be an old image. It waits for absent voters only for cluster.boot_wait.
  *   move  cluster.advertise has changed, so it may be a clone. It exits if it is one, or is old.
  *   copy  MEMBERS shows that the directory was copied (peer_progress.h).
  *   old   Another node remembers that this one had more. It serves no reads.

@@ -401,6 +401,29 @@ static void an_image_waits_for_the_only_witness(void **state)
     }
 }
 
+/* The witness does not remember the image's last entries, and gets no votes for a while. The third
+ * node comes back just after the wait. */
+static void an_image_heeds_a_witness_after_the_wait_too(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    unsigned witness = nodes_leader()->place, away = third();
+    nodes_take_image(copy->place);
+    computer_kill(&cluster.computers[away], false);
+    write_some(1);
+    computer_kill(&cluster.computers[witness], false);
+    nodes_boot_image(copy->place);
+    nodes_start(witness);
+    simulation_run(&cluster, WAIT_MS - 100);
+    network_cut(&cluster.network, copy->place, witness, true);
+    network_cut(&cluster.network, away, witness, true);
+    simulation_run(&cluster, 200);
+    nodes_start(away);
+    simulation_run(&cluster, 3000);
+    assert_null(nodes_leader());
+    simulation_isolate(&cluster, witness, false);
+    assert_all_have(1);
+}
+
 static void restart(void)
 {
     computer_kill(copy, false);
@@ -668,6 +691,7 @@ int main(void)
         cmocka_unit_test_teardown(nobody_waits_for_a_member_that_has_lost_its_data, nodes_end),
         PROMISE_WITH("P1", an_emptied_member_does_not_vouch_for_a_clone, NULL, nodes_end),
         cmocka_unit_test_teardown(an_image_does_not_wait_for_a_removed_voter, nodes_end),
+        PROMISE_WITH("P1", an_image_heeds_a_witness_after_the_wait_too, NULL, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
