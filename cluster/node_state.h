@@ -5,8 +5,9 @@
  *
  *   node, status, node_raft, node_admit, node_change_request, node_change, node_join, node_replace,
  *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap,
- *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader, node_append, node_clocks,
- *   node_bots, node_mend, node_raft_io, node_files, node_healing, node_state
+ *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader,
+ *   node_append, node_clocks, node_bots, node_mend, node_raft_io, node_files, node_healing,
+ *   node_state
  *
  * A node goes through these phases:
  *

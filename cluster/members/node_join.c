@@ -670,7 +670,9 @@ void node_asking_start(struct node *node)
 {
     node->asking = mem_new(sizeof *node->asking);
     node->asking->node = node;
-    if (node->options.dir->state != DATA_DIR_JOINING) node->asking->asked_ms = clock_ms();
+    const struct data_dir *dir = node->options.dir;
+    bool knows_nobody = dir->state == DATA_DIR_JOINING || dir->rejoin.step == REJOIN_FETCHES;
+    if (!knows_nobody) node->asking->asked_ms = clock_ms();
 }
 
 void node_asking_close(struct node *node)

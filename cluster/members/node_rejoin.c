@@ -148,7 +148,7 @@ static bool remember(struct node *node)
     }
     bool has_others = voters[0] != '\0', is_possible = node->options.may_heal && has_others;
     /* One event is enough to tell this history from that of an earlier founding. */
-    bool is_changed = strcmp(voters, former->voters) != 0 ||
+    bool is_changed = former->id != node->id || strcmp(voters, former->voters) != 0 ||
                       (rejoin->is_possible && !is_possible) ||
                       (has_others && former->number == 0 && chat->number > 0);
     rejoin_follow_version(node->options.dir);

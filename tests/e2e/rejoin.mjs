@@ -11,7 +11,7 @@ import { request } from '../lib/http.mjs';
 import { admit, remove, transferTo } from '../lib/members.mjs';
 import { noOldRelease, programOf } from '../lib/old_release.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
-import { enable } from '../lib/team.mjs';
+import { addPerson, enable } from '../lib/team.mjs';
 import { editVersion } from '../lib/version_file.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -111,6 +111,7 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     const cluster = await begin(t), [one, two, three] = cluster.nodes;
     const { files: [{ url }] } = await sendFiles(two, 'tea', { 'a.txt': Buffer.from('leaves') });
     await enable(cluster);
+    const token = await addPerson(cluster, 'maja');
     await two.stop();
     editVersion(two, text => text.replace('private 1\n', ''));
     await two.start().ready();
@@ -131,7 +132,7 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     assert.deepEqual(inodes(), before);
     assert.doesNotMatch(version(two), /private/);
     await Promise.all([one.kill(), two.kill()]);
-    assert.equal((await download(three, url, { token: cluster.token() })).text, 'leaves');
+    assert.equal((await download(three, url, { token })).text, 'leaves');
   });
 
   test('keeps the old data without a majority, and outvotes nobody', limit, async t => {
