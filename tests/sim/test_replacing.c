@@ -219,7 +219,10 @@ static void the_new_id_does_not_help_to_commit_its_own_admission(void **state)
 {
     begin(3);
     unsigned head = leader(), place = (head + 1) % 3, third = (head + 2) % 3;
+    raft_index acknowledged;
     heal_until(place, APPENDED);
+    assert_int_equal(raft_match_index(nodes_raft(head), id_of(place), &acknowledged), 0);
+    assert_int_equal(acknowledged, 0);
     computer_kill(&cluster.computers[third], true);
     simulation_run(&cluster, CHANCE_MS);
     assert_true(nodes_status(place).is_joining);
@@ -250,21 +253,27 @@ static void a_node_that_is_emptied_after_its_removal_waits(void **state)
     assert_int_equal(nodes_status(leader()).members_count, 2);
 }
 
+/* MOMENTS stands for the end of the healing. */
+static void remove_at(enum moment moment)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    heal_until(place, moment);
+    WAIT_FOR(moment < MOMENTS || cluster.computers[place].dir.rejoin.step == REJOIN_NONE);
+    WAIT_FOR(try_change(CHANGE_REMOVE, place));
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(says(place, "was removed"));
+    assert_int_equal(nodes_status(leader()).members_count, 2);
+    WAIT_FOR(try_change(CHANGE_ADD, place));
+    WAIT_FOR(try_change(CHANGE_PROMOTE, place));
+    assert_votes(place);
+}
+
 static void a_node_that_is_removed_halfway_waits_until_it_is_added(void **state)
 {
     for (unsigned moment = ASKED; moment <= MOMENTS; moment++) {
         if (moment > ASKED) nodes_end(NULL);
-        begin(3);
-        unsigned place = nodes_follower();
-        heal_until(place, (enum moment)moment);
-        WAIT_FOR(moment < MOMENTS || cluster.computers[place].dir.rejoin.step == REJOIN_NONE);
-        WAIT_FOR(try_change(CHANGE_REMOVE, place));
-        simulation_run(&cluster, CHANCE_MS);
-        assert_true(says(place, "was removed"));
-        assert_int_equal(nodes_status(leader()).members_count, 2);
-        WAIT_FOR(try_change(CHANGE_ADD, place));
-        WAIT_FOR(try_change(CHANGE_PROMOTE, place));
-        assert_votes(place);
+        remove_at((enum moment)moment);
     }
 }
 
