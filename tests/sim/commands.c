@@ -127,11 +127,14 @@ static int search(struct taken *taken, struct command_response *response)
         rejection = is_same(&event, command) ? CHAT_ACCEPTED : CHAT_ID_USED;
         /* They were removed, or this is a repeat with new uploads, which nobody needs. */
         if (!slice_equal(event.files, command->files)) command->files.len = 0;
+    } else if (rv == ERR_UNREADABLE) {
+        rv = ERR_BUSY;
     } else if (computer->dir.format < format && !command_is_plain(command)) {
         rejection = CHAT_NOT_YET;
     } else if (named > meta.number ||
                (named != 0 && about_check(computer->reader, &principal, command, &taken->text,
                                           &rejection) != 0)) {
+        rejection = CHAT_ACCEPTED;
         rv = ERR_BUSY;
     }
     if (about_is_premature(computer->reader, command, rejection)) {

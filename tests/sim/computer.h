@@ -49,6 +49,7 @@ struct computer {
     bool is_member;    /* a voter, as far as the simulation knows */
     bool is_listed;    /* a member, with a vote or without */
     bool is_wanted;    /* it should run, and be a voter */
+    bool is_misplaced; /* the leader lists it at another address */
     bool has_voted;    /* the operator has seen it as a voter */
     bool is_dismissed; /* the operator has asked to remove it */
     uint64_t ask_ms;   /* when the operator may ask again to make it one */

@@ -314,19 +314,22 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
     return 2 * usable > count;
 }
 
-/* A voter needs commands, which need a leader. But another node cannot tell its own boot, move or
- * copy from a loss until it has heard that voter. */
+/* A voter that has lost its data needs a leader, while another node waits to hear that voter. Its
+ * request to heal ends the wait, unless healing is off or one of the two may be a clone. */
 static bool is_wait_unanswered(const struct simulation *simulation)
 {
     size_t silent = 0, certain = 0;
+    bool is_deadlock = !simulation->may_heal;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
-        if (raft_of(computer) != NULL && is_voter(computer))
-            certain += !node_is_in_doubt(computer->node);
-        else if (computer->is_member && computer->is_odd)
-            silent += !simulation->may_heal || computer->has_moved;
+        if (!computer->is_member && !is_voter(computer)) continue;
+        bool runs = raft_of(computer) != NULL && is_voter(computer);
+        bool is_certain = runs && !node_is_in_doubt(computer->node);
+        certain += is_certain;
+        silent += !runs && computer->is_odd;
+        is_deadlock = is_deadlock || (!is_certain && computer->has_moved);
     }
-    return silent > 0 && 2 * certain <= simulation->ledger->voters_count;
+    return is_deadlock && silent > 0 && 2 * certain <= simulation->ledger->voters_count;
 }
 
 enum exception ledger_why_stuck(struct simulation *simulation)

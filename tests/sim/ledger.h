@@ -10,15 +10,15 @@
 #pragma once
 #include "computer.h"
 
-#define EXCEPTION_TABLE(X)                                                        \
-    X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")            \
-    X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")             \
-    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")                \
-    X(ONLY_VOTER, "loss: a copy of an only voter met no witness")                 \
-    X(FILE_DESTROYED, "loss: no voter's disk had a file any more")                \
-    X(EVENT_DESTROYED, "loss: every copy of an event had a bad bit")              \
-    X(MAJORITY_LOST, "stop: half of the voters or more had no usable data")       \
-    X(WAIT_UNANSWERED, "stop: a node waited to hear a voter that could not heal") \
+#define EXCEPTION_TABLE(X)                                                                      \
+    X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")                          \
+    X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")                           \
+    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")                              \
+    X(ONLY_VOTER, "loss: a copy of an only voter met no witness")                               \
+    X(FILE_DESTROYED, "loss: no voter's disk had a file any more")                              \
+    X(EVENT_DESTROYED, "loss: every copy of an event had a bad bit")                            \
+    X(MAJORITY_LOST, "stop: half of the voters or more had no usable data")                     \
+    X(WAIT_UNANSWERED, "stop: a node waited for a lost voter, after a move or without healing") \
     X(NEW_ADDRESS, "commands: a node lost data and changed its address at once")
 
 #define EXCEPTION_ENUM(name, words) name,

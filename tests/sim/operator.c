@@ -74,6 +74,8 @@ void operator_look(struct simulation *simulation)
             if (computer->is_clone || strcmp(status.members[k].name, computer->name) != 0) continue;
             computer->is_listed = true;
             computer->is_member = status.members[k].is_voter;
+            computer->is_misplaced = strcmp(status.members[k].address, computer->address) != 0;
+            computer->has_moved = computer->has_moved || computer->is_misplaced;
             computer->has_voted = computer->has_voted || computer->is_member;
         }
     }
@@ -191,7 +193,8 @@ static bool is_doubled(struct computer *computer)
 {
     struct cluster_status status;
     return computer_status(computer, &status) && status.is_joining &&
-           strstr(status.joining_note, "There already is a member") != NULL;
+           (computer->is_misplaced ||
+            strstr(status.joining_note, "There already is a member") != NULL);
 }
 
 /* In a random run with cluster.heal, the operator only finishes changes that they have begun. */
@@ -223,7 +226,8 @@ static void ask_again(struct simulation *simulation, struct computer *computer)
     if (!computer->is_wanted || is_settled || now_ms < computer->ask_ms) return;
     if (!may_help(simulation, computer)) return;
     computer->ask_ms = now_ms + JOIN_MS;
-    if (!computer->is_listed && computer->joins) correct_join_line(simulation, computer);
+    if (computer->dir.state == DATA_DIR_JOINING && computer->joins)
+        correct_join_line(simulation, computer);
     enum change_kind kind = computer->is_listed ? CHANGE_PROMOTE : CHANGE_ADD;
     operator_ask(simulation, is_old ? CHANGE_REMOVE : kind, computer->place);
 }

@@ -20,7 +20,7 @@ void operator_shrink(struct simulation *simulation, unsigned place);
  * lets it join. This is what data_dir_rejoin_words says. */
 void operator_rejoin(struct simulation *simulation, unsigned place);
 /* Starts every node that should be up, and repeats requests that led to nothing. A node that exited
- * with code 3 has to rejoin. */
+ * with code 3 has to rejoin, except in a random run in which it should have healed. */
 void operator_tend(struct simulation *simulation);
 /* Asks some node for a backup. It must have everything that was acknowledged before. */
 void operator_backup(struct simulation *simulation);

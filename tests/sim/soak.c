@@ -6,6 +6,7 @@
  * With --files, clients send files in every seed instead of a quarter of them.
  *
  * A run of 25 seeds or more fails if some kind of event was never applied in the newest format.
+ * The report counts the seeds in which a promise could not be kept (ledger.h).
  */
 #include <inttypes.h>
 #include <signal.h>
@@ -222,6 +223,8 @@ static bool is_telling(const struct totals *t)
         is_rich = is_rich && t->file_facts[i] > 0;
     for (int i = 0; i < FAULTS; i++)
         is_rich = is_rich && t->kinds[i] > 0;
+    for (int i = 0; i < HEALING_CAUSES; i++)
+        is_rich = is_rich && t->healed[i] > 0;
     if (!is_rich) printf("too little happened: one of these figures must not be 0\n");
     return is_rich;
 }
