@@ -43,7 +43,7 @@ static bool keep(void *owner, const struct event *event, struct slice bytes)
 {
     struct read *read = owner;
     bool is_full = read->body.len - BACKFILL_HEAD_SIZE + 4 + bytes.len > read->bytes;
-    /* Only an erased placeholder is final. The receiver compares the digest of its last event. */
+    /* An erased placeholder lacks no text. But the receiver needs the digest of the last event. */
     if (awaits_copy(event) || (event->is_unreadable && event->number == read->up_to)) return false;
     if (is_full && read->head.count > 0) return false;
     wire_put(&read->body, bytes.len, 4);

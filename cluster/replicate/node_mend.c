@@ -10,7 +10,7 @@ enum { ROUND_PAUSE_MS = 250, PLACEHOLDER_AFTER_MS = 10 * 1000 };
 static void report(struct node *node)
 {
     struct flaw first;
-    size_t count = event_store_flaws(node->options.store, 0, &first);
+    size_t count = event_store_flaws(node->options.store, &first);
     if (first.has_placeholder) {
         node_healing(node, HEALING_EVENT, HEALING_STUCK,
                      "Message %" PRIu64 " is unreadable (damaged events: %zu). Remove it, or stop "
@@ -73,8 +73,9 @@ static void turn_to_next_flaw(struct node *node)
     struct mender *mender = &node->mender;
     struct flaw *flaw = &mender->mending.flaw;
     mender->asked = mender->lacking = 0;
-    size_t count = event_store_flaws(node->options.store, flaw->number, flaw);
-    mender->due_ms = flaw->number == 0 && count > 0 ? clock_ms() + ROUND_PAUSE_MS : 0;
+    uint64_t last = flaw->number;
+    *flaw = event_store_next_flaw(node->options.store, last);
+    mender->due_ms = flaw->number == 0 && last != 0 ? clock_ms() + ROUND_PAUSE_MS : 0;
     if (flaw->number == 0 && mender->must_restart) node_restart(node);
 }
 

@@ -142,7 +142,7 @@ static int on_backup_event(void *owner, const struct event *event, struct shared
 {
     struct verify *verify = owner;
     struct mending mending = {.copy = bytes, .source_last = verify->backup.head.number};
-    (void)event_store_flaws(verify->store, event->number - 1, &mending.flaw);
+    mending.flaw = event_store_next_flaw(verify->store, event->number - 1);
     if (mending.flaw.number != event->number) return 0;
     int rv = event_store_mend(verify->store, &mending, verify->backup.errmsg);
     if (rv != 0 && rv != ERR_DENIED && rv != ERR_BUSY) return rv;
@@ -203,7 +203,7 @@ static void look_at_history(struct verify *verify)
         progress_end(&progress);
     }
     verify->placeholders = damage.placeholders;
-    if (verify->store != NULL) (void)event_store_flaws(verify->store, 0, &verify->flaw);
+    if (verify->store != NULL) (void)event_store_flaws(verify->store, &verify->flaw);
     if (rv != 0) {
         verify->is_derived_bad = damage.is_derived;
         if (damage.number > 0)

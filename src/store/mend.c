@@ -27,10 +27,12 @@ static bool note(const struct event_store *store, MDB_txn *txn, struct flaw flaw
     flaw.found_ms = clock_ms();
     pthread_mutex_lock(&flaws->mutex);
     size_t place = place_of(flaws, flaw.number);
-    if (place < flaws->count)
+    if (place < flaws->count) {
         flaws->all[place].has_placeholder = flaw.has_placeholder;
-    else if (place < FLAWS_MAX)
+        flaws->all[place].is_erased = flaw.is_erased;
+    } else if (place < FLAWS_MAX) {
         flaws->all[flaws->count++] = flaw;
+    }
     pthread_mutex_unlock(&flaws->mutex);
     return place < FLAWS_MAX;
 }
@@ -42,7 +44,7 @@ static void review(const struct event_store *store, uint64_t number, bool needs_
     struct event event;
     MDB_txn *txn = NULL;
     if (mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn) != 0) return;
-    bool is_sound = event_get(store, txn, number, &event, NULL) == 0 && !awaits_copy(&event);
+    bool is_sound = event_get(store, txn, number, &event, NULL) == 0 && !event.is_unreadable;
     mdb_txn_abort(txn);
     pthread_mutex_lock(&flaws->mutex);
     size_t place = place_of(flaws, number);
@@ -51,17 +53,29 @@ static void review(const struct event_store *store, uint64_t number, bool needs_
     pthread_mutex_unlock(&flaws->mutex);
 }
 
-size_t event_store_flaws(const struct event_store *store, uint64_t after, struct flaw *next)
+static size_t find(struct flaws *flaws, uint64_t after, bool wants_erased, struct flaw *first)
 {
-    struct flaws *flaws = store->flaws;
-    *next = (struct flaw){.number = 0};
+    size_t count = 0;
+    *first = (struct flaw){.number = 0};
     pthread_mutex_lock(&flaws->mutex);
-    size_t count = flaws->count;
-    for (const struct flaw *flaw = flaws->all; flaw < flaws->all + count; flaw++)
-        if (flaw->number > after && (next->number == 0 || flaw->number < next->number))
-            *next = *flaw;
+    for (const struct flaw *flaw = flaws->all; flaw < flaws->all + flaws->count; flaw++) {
+        if (flaw->number <= after || (flaw->is_erased && !wants_erased)) continue;
+        if (count++ == 0 || flaw->number < first->number) *first = *flaw;
+    }
     pthread_mutex_unlock(&flaws->mutex);
     return count;
+}
+
+struct flaw event_store_next_flaw(const struct event_store *store, uint64_t after)
+{
+    struct flaw next;
+    (void)find(store->flaws, after, true, &next);
+    return next;
+}
+
+size_t event_store_flaws(const struct event_store *store, struct flaw *first)
+{
+    return find(store->flaws, 0, false, first);
 }
 
 /* ---- finding them ---- */
@@ -71,8 +85,9 @@ int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t numbe
 {
     if (event_decode(event, value, NULL) == 0) {
         if (event->number != number) return ERR_DATA;
-        if (awaits_copy(event))
-            (void)note(store, txn, (struct flaw){.number = number, .has_placeholder = true});
+        struct flaw flaw = {
+            .number = number, .has_placeholder = true, .is_erased = event->is_erased};
+        if (event->is_unreadable) (void)note(store, txn, flaw);
         return 0;
     }
     /* If the value's size is wrong, its page is broken, and a write would damage other rows. */
@@ -177,7 +192,7 @@ int event_store_mend(struct event_store *store, const struct mending *mending,
     int rv = event_store_begin(store, &txn, errmsg);
     if (rv != 0) return rv;
     rv = event_get(store, txn, number, &old, NULL);
-    bool has_placeholder = rv == 0 && awaits_copy(&old);
+    bool has_placeholder = rv == 0 && old.is_unreadable;
     if (mending->copy != NULL && (rv == ERR_UNREADABLE || has_placeholder))
         rv = take_copy(store, txn, mending, &bytes);
     else if (rv == ERR_UNREADABLE)
@@ -202,7 +217,7 @@ int event_store_salvage(struct event_store *store, struct errmsg *errmsg)
     struct mending mending = {.copy = NULL};
     event_store_find_flaws(store);
     for (;;) {
-        (void)event_store_flaws(store, mending.flaw.number, &mending.flaw);
+        mending.flaw = event_store_next_flaw(store, mending.flaw.number);
         if (mending.flaw.number == 0) return 0;
         int rv = event_store_mend(store, &mending, errmsg);
         if (rv != 0 && rv != ERR_UNREADABLE) return rv;

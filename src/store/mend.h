@@ -4,7 +4,7 @@
  * event as a flaw. So an erasure waits until a copy from a peer or a backup has replaced it.
  *
  * If there is no copy, a message is replaced by a placeholder (event.is_unreadable), which is read,
- * removed and expired like any message. It stays a flaw until a copy replaces it, or it is erased.
+ * removed and expired like any message. It stays a flaw until a copy replaces it.
  * Other kinds have no placeholder, because they may have revoked somebody's access.
  */
 #pragma once
@@ -17,12 +17,15 @@ struct flaw {
     uint64_t last;     /* the store's last event when the flaw was found */
     uint64_t found_ms; /* clock_ms */
     bool has_placeholder;
+    bool is_erased;  /* its placeholder is, so no text is missing */
     bool needs_copy; /* it has turned out not to be a message */
 };
 
-/* Returns the number of known flaws, and finds the first one after the event `after`. Its number is
- * 0 if there is none. For any thread; the other functions are for the one that appends. */
-size_t event_store_flaws(const struct event_store *store, uint64_t after, struct flaw *next);
+/* Finds the first flaw after the event `after`. Its number is 0 if there is none. This and the next
+ * function are for any thread, and the others for the one that appends. */
+struct flaw event_store_next_flaw(const struct event_store *store, uint64_t after);
+/* Counts the flaws that are not erased, and finds the first of them. */
+size_t event_store_flaws(const struct event_store *store, struct flaw *first);
 
 /* Checks some more events and their rows, for a few milliseconds. Begins again after the last. */
 void event_store_patrol(struct event_store *store);

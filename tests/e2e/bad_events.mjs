@@ -124,8 +124,8 @@ test('a single server goes on without a message until a backup supplies it', lim
 
 test('unreadable messages can be deleted for good, and the server can grow', limit, async t => {
   const { cluster, node, numbers, backup } = await begin(t, 1);
-  await node.post('brief', 'fifth-word');
   await ends(cluster.cli(['backup', backup]));
+  await node.post('brief', 'fifth-word');
   await node.stop();
   for (const word of [words[0], words[2], 'fifth-word']) flip(node, word);
   await node.start().ready();

@@ -33,7 +33,7 @@ static int mend(struct fixture *fixture, uint64_t number, struct shared *copy, u
 {
     struct errmsg errmsg;
     struct mending mending = {.copy = copy, .source_last = source_last};
-    (void)event_store_flaws(fixture->store, number - 1, &mending.flaw);
+    mending.flaw = event_store_next_flaw(fixture->store, number - 1);
     assert_int_equal(mending.flaw.number, number);
     return event_store_mend(fixture->store, &mending, &errmsg);
 }
@@ -51,7 +51,7 @@ static struct event stored(struct fixture *fixture, uint64_t number)
 
 static size_t flaws(const struct fixture *fixture)
 {
-    return event_store_flaws(fixture->store, 0, &(struct flaw){0});
+    return event_store_flaws(fixture->store, &(struct flaw){0});
 }
 
 static void act(struct fixture *fixture, struct command command)
@@ -125,7 +125,6 @@ static void only_messages_get_placeholders_and_the_history_goes_on(void **state)
         flip(fixture, number, 20);
         assert_int_equal(mend(fixture, number, NULL, 0), has_placeholder ? 0 : ERR_UNREADABLE);
         if (has_placeholder) check_through_restarts(fixture, same_next_ts);
-        if (number == REMOVED) continue;
         event_store_find_flaws(fixture->store);
         assert_int_equal(mend(fixture, number, fixture->events[number - 1], LAST), 0);
         assert_int_equal(flaws(fixture), 0);
@@ -182,7 +181,7 @@ static void a_removal_waits_for_the_copy_and_then_erases_it(void **state)
     assert_true(stored(fixture, 3).is_erased);
 }
 
-static void a_copy_after_the_removal_of_a_placeholder_is_ignored(void **state)
+static void a_copy_after_the_removal_of_a_placeholder_is_erased(void **state)
 {
     struct fixture *fixture = talk(state);
     flip(fixture, 3, 20);
@@ -191,6 +190,7 @@ static void a_copy_after_the_removal_of_a_placeholder_is_ignored(void **state)
     append(fixture, LAST + 1, 1);
     assert_int_equal(mend(fixture, 3, fixture->events[2], LAST), 0);
     assert_true(stored(fixture, 3).is_erased);
+    assert_false(stored(fixture, 3).is_unreadable);
     assert_int_equal(flaws(fixture), 0);
     check_sound(fixture);
 }
@@ -204,7 +204,7 @@ int main(void)
         STORE_TEST(a_copy_must_fit_the_digests),
         STORE_TEST(an_old_copy_brings_back_no_text),
         STORE_TEST(a_removal_waits_for_the_copy_and_then_erases_it),
-        STORE_TEST(a_copy_after_the_removal_of_a_placeholder_is_ignored),
+        STORE_TEST(a_copy_after_the_removal_of_a_placeholder_is_erased),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
