@@ -150,13 +150,14 @@ static int join_into(const char *folder, const struct config *config, struct buf
 
 int join_before_serving(const struct config *config, struct errmsg *errmsg)
 {
-    const char *path = config->node.data_dir;
+    const char *path = config->node.data_dir, *text = config->cluster.join_token;
     char folder[CONFIG_PATH_MAX + 16];
     struct data_dir dir;
     struct join_token token;
     snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
-    if (join_was_used(folder, config->cluster.join_token)) return 0;
-    (void)join_token_read(&token, slice_from(config->cluster.join_token));
+    if (join_was_used(folder, text)) return 0;
+    (void)join_token_read(&token, slice_make(text, strlen(text)));
+    bool has_any_secret = access(config->node.secret_file, F_OK) == 0;
     bool is_used = data_dir_is_used(path, NULL);
     bool has_joined = is_used && access(folder, F_OK) == 0; /* with an earlier token */
     if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
@@ -167,6 +168,8 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
             "Move the directory away, or start without the token",
             path);
     }
+    /* A token that was left in the settings may fail, because it is older than the secret. */
+    bool can_start = has_joined && has_any_secret;
     int rv = data_dir_open(&dir, path, config->node.name, errmsg);
     if (rv != 0) return rv;
     LOCAL_BUF(bytes, WELCOME_MAX);
@@ -176,6 +179,5 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     if (rv == 0) rv = data_dir_sync(&dir, errmsg);
     if (bytes.len > 0) crypto_forget(bytes.at, bytes.len);
     data_dir_close(&dir);
-    /* A token that was left in the settings may be older than the secret. */
-    return has_joined && access(config->node.secret_file, F_OK) == 0 ? 0 : rv;
+    return can_start ? 0 : rv;
 }
