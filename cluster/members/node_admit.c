@@ -18,7 +18,7 @@ enum {
     FILE_MAX = USED_MAX * (SELF_SIZE + 32),
     START_S = 3600, /* after its token has expired, a node may take this long to start */
     STEP_MS = 250,
-    TAKE_OVER_MS = 5000 /* between two requests to lead */
+    TAKE_OVER_MS = 7000 /* enough for a leader to notice that a member is silent */
 };
 
 enum stage { STAGE_OVER, STAGE_ADDING, STAGE_PROMOTING };
@@ -34,8 +34,9 @@ struct admissions {
     struct change_request request; /* first, for on_changed */
     bool is_requested;             /* `request` waits for its response */
     int64_t closed_until_s;        /* accepts no token until those in a damaged TOKENS expire */
-    uint64_t stepped_ms, take_over_ms;
-    struct link *link; /* to the last new node, until that has read the response; or NULL */
+    uint64_t stepped_ms;
+    uint64_t take_over_ms; /* since when this node would replace a member, if it led */
+    struct link *link;     /* to the last new node, until that has read the response; or NULL */
     struct used used[USED_MAX];
 };
 
@@ -270,12 +271,14 @@ static void step(struct node *node, struct used *used)
     if (is_ready) submit(node, &request);
 }
 
-/* During an upgrade, a healing node may need this node as the leader. */
+/* A healing node may need this node as the leader: the present one may run release 0.4.0, or know
+ * the member at another address. */
 static void take_over(struct node *node, uint64_t now_ms)
 {
     struct change_request request = {.kind = CHANGE_TRANSFER};
     uint64_t old;
-    if (!node_leader_cannot_heal(node) || node_successor(node, &old) == 0) return;
+    if (node_leads(node) || node_successor(node, &old) == 0 || node->admissions->take_over_ms == 0)
+        node->admissions->take_over_ms = now_ms;
     snprintf(request.name, sizeof request.name, "%s", node->options.name);
     if (is_due(&node->admissions->take_over_ms, now_ms, TAKE_OVER_MS)) submit(node, &request);
 }

@@ -7,7 +7,6 @@
 #include "cluster/node_state.h"
 
 enum {
-    HEALS_FROM_FORMAT = 5, /* releases that read this data format replace members */
     DOUBTS_MIN = 10,
     DELAY_MS = 5000, /* between two replacements, for each recent one */
     DELAY_MAX_MS = 30 * 1000,
@@ -23,12 +22,6 @@ uint64_t node_silent_member(const struct node *node, const char *self)
     const struct neighbour *member = heartbeats_named(&node->heartbeats, peer.name);
     if (member == NULL || strcmp(member->address, peer.address) != 0) return 0;
     return member->is_away && !node_runs(node, member->id) ? member->id : 0;
-}
-
-bool node_leader_cannot_heal(const struct node *node)
-{
-    const struct neighbour *leader = heartbeats_know(&node->heartbeats, node->leadership.leader);
-    return leader != NULL && leader->is_known && leader->last.formats_max < HEALS_FROM_FORMAT;
 }
 
 /* Returns true if this node has the asker's history. Otherwise a leader may refuse it for good. */
@@ -93,7 +86,6 @@ void node_replace_judge(struct node *node, struct replacement *replacement,
             replacement->count + 1);
     } else {
         replacement->old = old;
-        SAY("The members replace this node's former id once it is silent. Their leader needs "
-            "cluster.heal for that");
+        SAY("The members replace this node's former id once it is silent");
     }
 }

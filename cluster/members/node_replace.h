@@ -23,5 +23,3 @@ void node_replace_judge(struct node *node, struct replacement *replacement,
                         struct membership_response *response);
 /* Returns the id of the member with this name=host:port if no node hears it, or else 0. */
 uint64_t node_silent_member(const struct node *node, const char *self);
-/* Does the leader run a release that replaces no member? */
-bool node_leader_cannot_heal(const struct node *node);

@@ -240,6 +240,15 @@ static void booted_members_do_not_wait_for_a_former_id(void **state)
     assert_votes(2);
 }
 
+static void a_follower_takes_over_if_the_leader_does_not_replace(void **state)
+{
+    begin(3);
+    unsigned head = leader(), place = nodes_follower();
+    network_cut(&cluster.network, place, head, true);
+    empty(place);
+    WAIT_FOR(is_ready(place));
+}
+
 /* ---- removed nodes ---- */
 
 static void a_node_that_is_emptied_after_its_removal_waits(void **state)
@@ -365,6 +374,7 @@ int main(int argc, char **argv)
         TEST(healing_survives_a_power_loss_at_each_step),
         TEST(the_new_id_does_not_help_to_commit_its_own_admission),
         TEST(booted_members_do_not_wait_for_a_former_id),
+        TEST(a_follower_takes_over_if_the_leader_does_not_replace),
         TEST(a_node_that_is_emptied_after_its_removal_waits),
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
