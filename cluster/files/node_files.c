@@ -36,7 +36,8 @@ void node_files_view(const struct node *node, struct files_view *view)
     const struct raft_configuration *list = &node->raft.configuration;
     memset(view, 0, sizeof *view);
     view->id = node->id;
-    view->is_rejoining = node_is_rejoining(node);
+    view->is_rejoining = node->options.dir->rejoin.step != REJOIN_NONE &&
+                         (node->rejoining.goal == 0 || node->guard.durable < node->rejoining.goal);
     view->date = node->clocks.date;
     view->last_erasure = node->options.chat->last_erasure;
     snprintf(view->self, sizeof view->self, "%s", node->self);

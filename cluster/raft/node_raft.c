@@ -328,10 +328,13 @@ static void check_log(struct node *node)
     if (last < mark) {
         node_damaged(node,
                      "the raft log in %s/raft ends at entry %" PRIu64
-                     ", but it had acknowledged entry %" PRIu64,
+                     ", but it had acknowledged entry %" PRIu64
+                     ". With entries missing, this node must not vote",
                      dir->path, last, mark);
     } else {
-        node_damaged(node, "the raft log in %s/raft is empty, but this node was a member before",
+        node_damaged(node,
+                     "the raft log in %s/raft is empty, but this node was a member before. With "
+                     "its votes forgotten, it must not vote",
                      dir->path);
     }
 }

@@ -189,12 +189,13 @@ static int on_name(void *owner, const char *name)
     int rv = ERR_DATA;
     if (strcmp(name, "raft") == 0) rv = file_list(path, on_name_inside, NULL, look->errmsg);
     if (rv == ERR_NOT_FOUND) return 0;
-    if (rv == ERR_DATA)
+    if (rv == ERR_DATA) {
         errmsg_set(look->errmsg,
                    "%s has no VERSION but is not empty (%.80s). Either it is not a data directory, "
                    "or its VERSION was lost: then put that file back, or let this node join anew "
                    "with another, empty directory",
                    look->path, name);
+    }
     return rv;
 }
 

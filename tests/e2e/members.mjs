@@ -255,7 +255,7 @@ describe('a member that lost its log', () => {
       await admit(cluster, second);
       await second.kill();
       for (const name of ['raft', 'history']) fs.rmSync(`${second.dataDir}/${name}`, { recursive: true });
-      second.start();
+      second.start(['--cluster-heal', 'false']);
       assert.equal(await second.end(), 3, second.logTail());
       assert.match(second.log(), /the raft log in \S+ is empty.*must not vote/);
       assert.match(second.log(), /livetea members remove tea-2/);
@@ -277,7 +277,7 @@ describe('a lone node that others have joined', () => {
       assert.equal(clusterOf(first), before);
       await first.kill();
       fs.rmSync(first.dataDir, { recursive: true });
-      first.start();
+      first.start(['--cluster-heal', 'false']);
       await first.ready();
       assert.notEqual(clusterOf(first), before);
       await until('each is a stranger to the other', () => /it is of another cluster/.test(first.log()));

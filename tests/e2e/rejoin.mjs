@@ -23,8 +23,11 @@ const file = (node, name) => path.join(node.dataDir, name);
 const version = node => fs.readFileSync(file(node, 'VERSION'), 'utf8');
 const idOf = node => /^id (\w+)$/m.exec(version(node))[1];
 const wipe = (node, name = '') => fs.rmSync(file(node, name), { recursive: true, maxRetries: 5 });
-const raftFiles = (node, pattern) => fs.readdirSync(file(node, 'raft'))
-  .filter(name => pattern.test(name)).map(name => file(node, `raft/${name}`));
+const raftFiles = (node, pattern) =>
+  fs
+    .readdirSync(file(node, 'raft'))
+    .filter(name => pattern.test(name))
+    .map(name => file(node, `raft/${name}`));
 
 function flip(name, place) {
   const bytes = fs.readFileSync(name);
@@ -50,14 +53,22 @@ async function begin(t, { nodes = 3, prepare } = {}) {
 }
 
 /* Waits until the node reports this step. Resolves to the report. */
-const reaches = (node, step) => until(`${node.name} reports ${step}`, async () => {
-  const { healing } = await node.member(node.name);
-  return healing.find(one => one.step === step && ['empty', 'damaged'].includes(one.cause));
-}, 20_000).catch(error => assert.fail(`${error.message}\n${node.logTail()}`));
+const reaches = (node, step) =>
+  until(
+    `${node.name} reports ${step}`,
+    async () => {
+      const { healing } = await node.member(node.name);
+      return healing.find(one => one.step === step && ['empty', 'damaged'].includes(one.cause));
+    },
+    20_000,
+  ).catch(error => assert.fail(`${error.message}\n${node.logTail()}`));
 
 async function heals(node, oldId) {
-  await until('it has a new id', () => idOf(node) !== oldId && /joined/.test(version(node)), 20_000)
-    .catch(() => assert.fail(node.logTail()));
+  await until(
+    'it has a new id',
+    () => idOf(node) !== oldId && /joined/.test(version(node)),
+    20_000,
+  ).catch(() => assert.fail(node.logTail()));
   const report = await reaches(node, 'done');
   await node.cluster.level();
   const histories = {};
@@ -78,7 +89,8 @@ const read = node => request(`${node.url}/api/rooms/tea/messages`).then(({ statu
 
 describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   test('heals at the start, later if it repeats, and leaks nothing', limit, async t => {
-    const cluster = await begin(t), [one, two, three] = cluster.nodes;
+    const cluster = await begin(t),
+      [one, two, three] = cluster.nodes;
     assert.match((await healsAfter(one, damageVersion)).detail, /VERSION is damaged/);
     await healsAfter(two, node => fs.truncateSync(file(node, 'history/data.mdb'), 8192));
     await healsAfter(three, node => raftFiles(node, /\.meta$/).forEach(name => flip(name, 40)));
@@ -93,7 +105,8 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   });
 
   test('heals while it runs, and passes no damaged snapshot on', limit, async t => {
-    const cluster = await begin(t), [one, two, three] = cluster.nodes;
+    const cluster = await begin(t),
+      [one, two, three] = cluster.nodes;
     const ids = cluster.nodes.map(idOf);
     wipe(three, 'history');
     assert.match((await heals(three, ids[2])).detail, /data.mdb was deleted/);
@@ -108,22 +121,33 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   });
 
   test('keeps its files and its privacy, and never looks like an open chat', limit, async t => {
-    const cluster = await begin(t), [one, two, three] = cluster.nodes;
-    const { files: [{ url }] } = await sendFiles(two, 'tea', { 'a.txt': Buffer.from('leaves') });
+    const cluster = await begin(t),
+      [one, two, three] = cluster.nodes;
+    const {
+      files: [{ url }],
+    } = await sendFiles(two, 'tea', { 'a.txt': Buffer.from('leaves') });
     await enable(cluster);
     const token = await addPerson(cluster, 'maja');
     await two.stop();
     editVersion(two, text => text.replace('private 1\n', ''));
     await two.start().ready();
     await cluster.level();
-    const inodes = () => fs.readdirSync(file(two, 'files'), { recursive: true })
-      .map(name => fs.statSync(file(two, `files/${name}`)).ino);
-    const before = inodes(), seen = new Set();
+    const inodes = () =>
+      fs
+        .readdirSync(file(two, 'files'), { recursive: true })
+        .map(name => fs.statSync(file(two, `files/${name}`)).ino);
+    const before = inodes(),
+      seen = new Set();
     let isOver = false;
-    const reading = until('the end', async () => {
-      for (const node of [two, three]) seen.add(await read(node).catch(() => 503));
-      return isOver;
-    }, 120_000, 5);
+    const reading = until(
+      'the end',
+      async () => {
+        for (const node of [two, three]) seen.add(await read(node).catch(() => 503));
+        return isOver;
+      },
+      120_000,
+      5,
+    );
     await healsAfter(two, damageSnapshots);
     assert.equal((await healsAfter(three, wipe)).cause, 'empty');
     isOver = true;
@@ -136,7 +160,8 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   });
 
   test('keeps the old data without a majority, and outvotes nobody', limit, async t => {
-    const cluster = await begin(t), [one, two, three] = cluster.nodes;
+    const cluster = await begin(t),
+      [one, two, three] = cluster.nodes;
     await Promise.all([two.kill(), three.kill()]);
     for (const node of [two, three]) wipe(node);
     for (const node of [two, three]) node.start();
@@ -164,7 +189,8 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
 
   for (const host of ['127.0.0.1', '[::ffff:127.0.0.1]']) {
     test(`heals as a first server at ${host}, without peers and join`, limit, async t => {
-      const cluster = await Cluster.prepare({ options }), [first, ...others] = cluster.nodes;
+      const cluster = await Cluster.prepare({ options }),
+        [first, ...others] = cluster.nodes;
       t.after(() => cluster.down());
       cluster.size = 1; // no `peers`
       for (const node of cluster.nodes) {
@@ -183,7 +209,8 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   }
 
   test('stays out after a removal, or with the history of another founding', limit, async t => {
-    const cluster = await begin(t), [, two, three] = cluster.nodes;
+    const cluster = await begin(t),
+      [, two, three] = cluster.nodes;
     for (const node of cluster.nodes) await node.kill();
     for (const node of cluster.nodes) fs.renameSync(node.dataDir, `${node.dataDir}.first`);
     for (const node of cluster.nodes) node.start();
@@ -212,8 +239,12 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   /* Gives tea-3 a disk of its own. */
   async function beginWithDisk(t) {
     const disk = SmallDisk.make(fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-')), 600);
-    const prepare = ({ nodes }) => { nodes[2].dataDir = path.join(disk.path, 'data'); };
-    const { nodes: [, , node] } = await begin(t, { prepare });
+    const prepare = ({ nodes }) => {
+      nodes[2].dataDir = path.join(disk.path, 'data');
+    };
+    const {
+      nodes: [, , node],
+    } = await begin(t, { prepare });
     t.after(() => disk.remove());
     return { node, disk };
   }
@@ -237,7 +268,9 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
   }
 
   test('resumes after a kill at each step', limit, async t => {
-    const { nodes: [node] } = await begin(t);
+    const {
+      nodes: [node],
+    } = await begin(t);
     await interrupt(node, () => node.kill());
   });
 
@@ -263,8 +296,12 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
 
 const old = programOf('0.4.0');
 test('0.4.0 ignores the checksum of VERSION', { ...limit, skip: !old && noOldRelease }, async t => {
-  const prepare = ({ nodes }) => { nodes[0].program = old; };
-  const { nodes: [node] } = await begin(t, { nodes: 1, prepare });
+  const prepare = ({ nodes }) => {
+    nodes[0].program = old;
+  };
+  const {
+    nodes: [node],
+  } = await begin(t, { nodes: 1, prepare });
   for (const program of [undefined, old]) {
     await node.stop();
     await Object.assign(node, { program }).start().ready();
