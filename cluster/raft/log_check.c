@@ -50,25 +50,33 @@ static bool is_zero(const uint8_t *at, size_t len)
     return len == 0 || (at[0] == 0 && memcmp(at, at + 1, len - 1) == 0);
 }
 
-/* Returns the length of the batch at the front of `rest`, or 0 if it is invalid. */
-static size_t batch_length(struct slice rest)
+/* Returns the length of the batch at the front of `rest`, 0 if it is invalid, or SIZE_MAX if it
+ * goes beyond the end. */
+static size_t measure_batch(struct slice rest)
 {
     const uint8_t *at = (const uint8_t *)rest.at;
-    if (rest.len < PREAMBLE + 8) return 0;
+    if (rest.len < PREAMBLE + 8) return SIZE_MAX;
     uint64_t count = little_load(at + PREAMBLE, 8);
     if (count == 0 || count > ENTRIES_MAX) return 0;
     size_t header = 8 + (size_t)count * ENTRY_HEAD;
-    if (rest.len < PREAMBLE + header) return 0;
+    if (rest.len < PREAMBLE + header) return SIZE_MAX;
     if (crc32(at + PREAMBLE, header) != little_load(at, 4)) return 0;
     size_t data = 0;
     for (uint64_t i = 0; i < count; i++) {
         size_t len = (size_t)little_load(at + PREAMBLE + 8 + i * ENTRY_HEAD + 12, 4);
         data += (len + 7) / 8 * 8;
-        if (data > rest.len) return 0;
+        if (data > rest.len) return SIZE_MAX;
     }
-    if (rest.len < PREAMBLE + header + data) return 0;
+    if (rest.len < PREAMBLE + header + data) return SIZE_MAX;
     if (crc32(at + PREAMBLE + header, data) != little_load(at + 4, 4)) return 0;
     return PREAMBLE + header + data;
+}
+
+/* The same, but 0 for both problems. */
+static size_t batch_length(struct slice rest)
+{
+    size_t len = measure_batch(rest);
+    return len == SIZE_MAX ? 0 : len;
 }
 
 struct batches { /* the valid ones at the start of a segment */
@@ -116,13 +124,17 @@ static size_t next_batch(struct slice bytes, size_t from)
 int log_check_segment(struct slice bytes, struct errmsg *errmsg)
 {
     const uint8_t *start = (const uint8_t *)bytes.at;
-    if (bytes.len < 8 || is_zero(start, bytes.len)) return 0; /* created, but never used */
+    if (bytes.len > 0 && bytes.len <= 8) return errmsg_fail(errmsg, ERR_DATA, "it is cut short");
+    if (is_zero(start, bytes.len)) return 0; /* created, but never used */
     if (little_load(start, 8) != FORMAT) {
         /* A power loss may have kept the first sector from being written. */
         if (has_hole(bytes, 0, bytes.len < SECTOR ? bytes.len : SECTOR)) return 0;
         return errmsg_fail(errmsg, ERR_DATA, "its format is not known");
     }
     size_t at = read_batches(bytes).end;
+    /* raft would free its buffer twice. */
+    if (at < bytes.len && measure_batch(slice_skip(bytes, at)) == SIZE_MAX)
+        return errmsg_fail(errmsg, ERR_DATA, "it ends inside the batch at byte %zu", at);
     if (at >= bytes.len || is_zero(start + at, bytes.len - at)) return 0;
     size_t next = next_batch(bytes, at);
     if (next == bytes.len || has_hole(bytes, at, next)) return 0; /* torn */

@@ -5,7 +5,7 @@
  * bit was flipped, raft loses entries that it had acknowledged. The scan tells these cases apart:
  *
  *   torn     Whole sectors of the batch are still zero, as a new segment is full of zeros.
- *   damaged  There are no such sectors, and valid batches follow.
+ *   damaged  There are no such sectors, and valid batches follow. Or the file ends inside a batch.
  *
  * If the bad batch is the last one, nothing follows that could show damage. Then the index in the
  * event store decides (check_log in node_raft.c).

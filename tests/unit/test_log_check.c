@@ -218,6 +218,16 @@ static void a_hole_in_a_large_write_is_no_damage(void **state)
     assert_int_equal(scan_copy(), 0);
 }
 
+static void a_file_that_ends_inside_a_batch_is_damage(void **state)
+{
+    enum { BATCH = 1032 };
+    (void)state;
+    for (size_t len = 1; len < 8 + 2 * BATCH; len++) {
+        assert_int_equal(log_check_segment(slice_make(segment.at, len), NULL),
+                         len == 8 + BATCH ? 0 : ERR_DATA);
+    }
+}
+
 static void another_format_is_not_read(void **state)
 {
     (void)state;
@@ -696,6 +706,7 @@ int main(void)
         PROMISE("P12", a_flipped_bit_before_good_batches_is_damage),
         PROMISE("P1", a_torn_end_is_no_damage),
         cmocka_unit_test(a_hole_in_a_large_write_is_no_damage),
+        cmocka_unit_test(a_file_that_ends_inside_a_batch_is_damage),
         cmocka_unit_test(another_format_is_not_read),
         cmocka_unit_test(a_beginning_that_was_cut_off_is_forgotten),
         cmocka_unit_test(what_raft_wrote_is_read_whole),
