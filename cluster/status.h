@@ -189,6 +189,7 @@ enum cluster_event_kind {
     CLUSTER_ADDED,
     CLUSTER_PROMOTED,
     CLUSTER_REMOVED,
+    CLUSTER_REPLACED, /* the member has a new id */
     CLUSTER_DISK_FULL,
     CLUSTER_DISK_FREE,
     CLUSTER_HEALING,

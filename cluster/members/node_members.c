@@ -201,6 +201,13 @@ static const struct reported_member *find(const struct reported_member *list, si
     return NULL;
 }
 
+static bool has_name(const struct reported_member *list, size_t count, const char *name)
+{
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(list[i].name, name) == 0) return true;
+    return false;
+}
+
 static void report_differences(const struct node *node, const struct reported_member *now,
                                size_t now_count)
 {
@@ -208,13 +215,16 @@ static void report_differences(const struct node *node, const struct reported_me
     for (size_t i = 0; i < now_count; i++) {
         const struct reported_member *was =
             find(members->reported, members->reported_count, now[i].id);
-        if (was == NULL) report(node, CLUSTER_ADDED, "member added", now[i].name);
+        if (was == NULL && has_name(members->reported, members->reported_count, now[i].name))
+            report(node, CLUSTER_REPLACED, "member has a new id", now[i].name);
+        else if (was == NULL)
+            report(node, CLUSTER_ADDED, "member added", now[i].name);
         bool is_promoted = was != NULL && was->role != RAFT_VOTER && now[i].role == RAFT_VOTER;
         if (is_promoted) report(node, CLUSTER_PROMOTED, "member promoted", now[i].name);
     }
     for (size_t i = 0; i < members->reported_count; i++) {
         const struct reported_member *was = &members->reported[i];
-        if (find(now, now_count, was->id) == NULL)
+        if (!has_name(now, now_count, was->name))
             report(node, CLUSTER_REMOVED, "member removed", was->name);
     }
 }

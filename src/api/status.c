@@ -367,6 +367,7 @@ static void add_happened(struct buf *out, const struct report *report)
                                         [CLUSTER_ADDED] = "added",
                                         [CLUSTER_PROMOTED] = "promoted",
                                         [CLUSTER_REMOVED] = "removed",
+                                        [CLUSTER_REPLACED] = "replaced",
                                         [CLUSTER_DISK_FULL] = "disk_full",
                                         [CLUSTER_DISK_FREE] = "disk_free",
                                         [CLUSTER_HEALING] = "healing",

@@ -98,6 +98,7 @@ for (const [command, n, cause, words] of [['wipe', 1, 'empty', 'lost its data'],
       await until(`tea-${asked} shows it`, async () => {
         const { members, events } = await status(asked);
         const page = (await request(`${url(asked)}/-/cluster`)).text;
+        assert.ok(!page.includes('Was removed'));
         return members[n - 1].healing.some(isDone) && events.some(isDone) &&
           page.includes(`It ${words}, and works normally again<`);
       });

@@ -65,6 +65,7 @@ static const char *const event_summaries[] = {
     [CLUSTER_ADDED] = "Was added as a stand-by",
     [CLUSTER_PROMOTED] = "Became a voter",
     [CLUSTER_REMOVED] = "Was removed",
+    [CLUSTER_REPLACED] = "Was admitted again, under a new id",
     [CLUSTER_DISK_FULL] = "Accepts nothing new, because its disk is full",
     [CLUSTER_DISK_FREE] = "Has free disk space again",
     [CLUSTER_OTHER_HISTORY] = "Its history differs from this node's"};
