@@ -20,22 +20,40 @@ class Trial {
   files = new Map(); // a file's bytes by its URL
   restarts = 0;
 
-  constructor(cluster, row) { Object.assign(this, { cluster, row }); }
+  constructor(cluster, row) {
+    Object.assign(this, { cluster, row });
+  }
 
-  get others() { return this.cluster.nodes.filter(node => node !== this.victim); }
+  get others() {
+    return this.cluster.nodes.filter(node => node !== this.victim);
+  }
 
-  cli(node, ...words) { return outputOf(this.cluster.cli([...words, '-n', node.url])); }
+  cli(node, ...words) {
+    return outputOf(this.cluster.cli([...words, '-n', node.url]));
+  }
 
   /* Sends one message like a real client: with the same id, at one node after another. */
   async say(text = randomUUID()) {
-    const body = { text, id: randomUUID() }, { nodes } = this.cluster;
+    const body = { text, id: randomUUID() },
+      { nodes } = this.cluster;
     let turn = this.acknowledged.size;
-    this.acknowledged.set(text, await until('a message is acknowledged', async () => {
-      const answer = await askOnce(nodes[turn++ % nodes.length],
-        `POST /api/rooms/${this.room}/messages`, this.token, body);
-      assert.ok(answer.status < 300, answer.text);
-      return answer.value.number;
-    }, 30_000));
+    this.acknowledged.set(
+      text,
+      await until(
+        'a message is acknowledged',
+        async () => {
+          const answer = await askOnce(
+            nodes[turn++ % nodes.length],
+            `POST /api/rooms/${this.room}/messages`,
+            this.token,
+            body,
+          );
+          assert.ok(answer.status < 300, answer.text);
+          return answer.value.number;
+        },
+        30_000,
+      ),
+    );
   }
 
   async sayMany(count) {
@@ -47,11 +65,18 @@ class Trial {
     const write = async () => {
       for (; load.isOn; await pause(100)) await this.say();
     };
-    await Promise.all([write(), work().finally(() => { load.isOn = false; })]);
+    await Promise.all([
+      write(),
+      work().finally(() => {
+        load.isOn = false;
+      }),
+    ]);
   }
 
   async found(isFounder) {
-    const { cluster } = this, [first] = cluster.nodes, hooks = path.join(cluster.dir, 'hooks');
+    const { cluster } = this,
+      [first] = cluster.nodes,
+      hooks = path.join(cluster.dir, 'hooks');
     fs.writeFileSync(hooks, '# no webhooks yet\n', { mode: 0o600 });
     await first.start(['--node-hooks-file', hooks]).ready();
     const second = await addInvited(first);
@@ -72,7 +97,8 @@ class Trial {
 
   /* Makes or changes the victim's files. Slow steps are only for the rows that need them. */
   async live(title) {
-    const { cluster, victim, token, row } = this, [one, other] = this.others;
+    const { cluster, victim, token, row } = this,
+      [one, other] = this.others;
     const bytes = randomBytes(5000);
     const { files } = await sendFiles(one, this.room, { plan: bytes }, { token });
     this.files.set(files[0].url, bytes);
@@ -108,14 +134,19 @@ class Trial {
 
   async isWell() {
     for (const node of this.cluster.nodes) {
-      const { cluster, node: { ready } } = await node.status();
+      const {
+        cluster,
+        node: { ready },
+      } = await node.status();
       assert.ok(ready && cluster.health === 'ok' && cluster.may_fail === 1, cluster.sentence);
     }
     return true;
   }
 
   async hasEverything() {
-    const { victim, token } = this, acknowledged = [...this.acknowledged], histories = {};
+    const { victim, token } = this,
+      acknowledged = [...this.acknowledged],
+      histories = {};
     const upTo = Math.max(...this.acknowledged.values());
     for (const node of this.cluster.up)
       histories[node.name] = (await node.events({ upTo })).slice(0, upTo);
@@ -145,23 +176,27 @@ class Trial {
       await this.sayMany(5);
       await victim.kill();
       damages[damage](find(), { row, seed, old });
-      victim.start(row.name === 'secret' ?
-        ['--cluster-join-token', await this.cli(await cluster.leader(), 'members', 'invite')] : []);
+      victim.start(
+        row.name === 'secret'
+          ? ['--cluster-join-token', await this.cli(await cluster.leader(), 'members', 'invite')]
+          : [],
+      );
       await this.supervise('it has everything', () => this.hasEverything());
       await this.supervise('the cluster is well', () => {
         if (row.name.startsWith('check-')) this.runChecks();
         return this.isWell();
       });
-      if (await cluster.leader() === victim) await transferTo(cluster, this.others[0]);
+      if ((await cluster.leader()) === victim) await transferTo(cluster, this.others[0]);
       await (await cluster.leader()).kill();
       await this.say();
     });
     await this.hasEverything();
-    return await this.outcome(id) + (this.restarts > 0 ? ', restarts' : '');
+    return (await this.outcome(id)) + (this.restarts > 0 ? ', restarts' : '');
   }
 
   async outcome(formerId) {
-    const { victim } = this, { healing, files_mended: mended } = await victim.member(victim.name);
+    const { victim } = this,
+      { healing, files_mended: mended } = await victim.member(victim.name);
     if (this.row.name === 'secret') return 'needs a token';
     if ((await victim.status()).node.id !== formerId) return 'joins again';
     const causes = healing.map(one => one.cause);
@@ -175,7 +210,8 @@ class Trial {
 /* Resolves to {outcome, messages}, or rejects with what went wrong. */
 export async function runCase({ row, damage }, { seed, founder }) {
   const options = ['--chat-rate', '0', '--store-keep-log', String(keepLog)];
-  const cluster = await Cluster.prepare({ nodes: 1, options }), trial = new Trial(cluster, row);
+  const cluster = await Cluster.prepare({ nodes: 1, options }),
+    trial = new Trial(cluster, row);
   try {
     await trial.found(founder);
     return { outcome: await trial.run(damage, seed), messages: trial.acknowledged.size };

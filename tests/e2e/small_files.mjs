@@ -18,7 +18,8 @@ before(async () => {
 after(() => cluster?.down(), limit);
 
 test('the settings from a token are restored, unless cluster.heal is off', limit, async () => {
-  const file = path.join(second.dataDir, 'joined/settings'), whole = fs.readFileSync(file, 'utf8');
+  const file = path.join(second.dataDir, 'joined/settings'),
+    whole = fs.readFileSync(file, 'utf8');
   await second.kill();
   fs.writeFileSync(file, whole.replace('rate=0', 'rate=p'));
   assert.equal(await second.start(['--cluster-heal=false']).end(), 2);
@@ -43,7 +44,8 @@ test('a valid edit of these settings stays, but a bad bit does not', limit, asyn
 });
 
 test('with TOKENS damaged, tokens work again once all used ones have expired', limit, async () => {
-  const file = path.join(first.dataDir, 'TOKENS'), old = new Date(Date.now() - 25 * 3600_000);
+  const file = path.join(first.dataDir, 'TOKENS'),
+    old = new Date(Date.now() - 25 * 3600_000);
   await first.kill();
   fs.truncateSync(file, 5);
   await first.start().ready();
