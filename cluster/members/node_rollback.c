@@ -345,11 +345,12 @@ static void report_wait(struct node *node, enum healing_cause cause, uint64_t no
             buf_printf(&names, "%s%s", names.len > 0 ? "," : "", other->name);
     }
     if (names.len == 0) buf_add(&names, slice_of("a leader"));
-    if (cause != HEALING_OLD)
+    if (cause != HEALING_OLD) {
         errmsg_set(&advice,
                    "If it is the only and newest copy, stop the node, delete BOOT%s in its data "
                    "directory and start it again",
                    node->rollback.is_copied ? " and MEMBERS" : "");
+    }
     node_healing(node, cause, HEALING_WAITS, "%s. It waits for %.*s. %s.", reasons[cause],
                  (int)names.len, names.at, advice.text);
     if (!is_due(&node->rollback.logged_ms, now_ms, WAIT_LOG_MS)) return;

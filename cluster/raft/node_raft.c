@@ -313,7 +313,7 @@ static bool open_raft(struct node *node, const char *path)
 
 /* A node that lost entries it had acknowledged must not vote, because the cluster may then lose
  * them, too. So compare the log with the index in the event store (node_raft_durable). Only a node
- * that has just joined may have an empty log, and only until its first entry (note_begun in
+ * that has just joined may have an empty log, and only until its first entry (node_note_begun in
  * node_members.c). */
 static void check_log(struct node *node)
 {

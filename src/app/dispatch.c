@@ -213,6 +213,15 @@ static bool find_room(struct request_context *ctx, const struct route *route)
            catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL;
 }
 
+/* Most tools do not report the error. The path has a token, so it is not logged. */
+static void log_wrong_webhook(const struct http_request *request)
+{
+    if (slice_starts(request->path, slice_of("/api/hooks/")) ||
+        slice_starts(request->path, slice_of("/hooks/lvt_")))
+        log_warn("incoming webhook with a wrong URL refused", "status=404 hint=\"%s\"",
+                 "the path must be /api/hooks/ROOM/TOKEN or /hooks/TOKEN");
+}
+
 /* Old data may have removed texts and revoked tokens. Only the first report tells if it is old. */
 static bool needs_newer_data(const struct request_context *ctx)
 {
@@ -269,11 +278,7 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
         return;
     }
     if (route == NULL || is_hidden) {
-        /* Most tools do not report the error. The path has a token, so it is not logged. */
-        if (slice_starts(request->path, slice_of("/api/hooks/")) ||
-            slice_starts(request->path, slice_of("/hooks/lvt_")))
-            log_warn("incoming webhook with a wrong URL refused", "status=404 hint=\"%s\"",
-                     "the path must be /api/hooks/ROOM/TOKEN or /hooks/TOKEN");
+        log_wrong_webhook(request);
         if (is_api(request) || is_hidden)
             context_error(ctx, 404, "not_found", "There is nothing at this address.");
         else

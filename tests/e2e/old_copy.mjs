@@ -50,7 +50,8 @@ describe('P2: an older copy of a directory, without healing', () => {
     old.start();
     await until('the copy waits for the third node', () => /does not vote yet waits_for=/.test(old.log()));
     const says = async node => (await node.status()).cluster.sentence;
-    await until('the other node says why nobody leads', async () => (await says(away)).includes(`${old.name} does not vote`));
+    const why = `${old.name} started from a copied directory, and is waiting`;
+    await until('the other node says why', async () => (await says(away)).includes(why));
     leader.start();
     assert.equal(await old.end(), 3, old.logTail());
     assert.match(old.log(), refusal);
