@@ -216,8 +216,10 @@ static void check_secret(struct load *load)
     struct errmsg errmsg;
     int rv = secret_read(&secret, config->node.secret_file, &errmsg);
     crypto_forget(&secret, sizeof secret);
-    bool gets_one = is_lone(config) || config->cluster.join_token[0] != '\0';
-    if (rv == 0 || (rv == ERR_NOT_FOUND && gets_one)) return;
+    bool has_token = config->cluster.join_token[0] != '\0';
+    if (rv == 0 || (rv == ERR_NOT_FOUND && (is_lone(config) || has_token))) return;
+    /* A token also replaces a damaged secret, unless the operator has named the file. */
+    if (has_token && config_source_of(config, "node.secret_file") == CONFIG_DEFAULT) return;
     load->lacks_secret = true;
     buf_printf(load->errors, "[node] secret_file: %s%s\n", errmsg.text,
                rv == ERR_NOT_FOUND
