@@ -256,6 +256,15 @@ static void on_stop_signal(uv_signal_t *handle, int number)
     stop_within(server, DRAIN_BY_SIGNAL_MS);
 }
 
+/* The node has started with the shared settings of an old or empty history. */
+static void use_missed_settings(struct server *server)
+{
+    if (server->phase != RUNNING || !server->config->cluster.heal) return;
+    if (!server->used->report.needs_restart) return;
+    log_info("starting again", "reason=\"this node had missed shared settings\"");
+    stop_within(server, DRAIN_TO_RESTART_MS);
+}
+
 static void on_msg(void *owner, struct msg *msg)
 {
     struct server *server = owner;
@@ -271,6 +280,8 @@ static void on_msg(void *owner, struct msg *msg)
         stop_within(server, DRAIN_TO_RESTART_MS);
     } else if (msg->kind == MSG_RESTART) {
         stop_within(server, DRAIN_TO_RESTART_MS);
+    } else if (msg->kind == MSG_CAUGHT_UP) {
+        use_missed_settings(server);
     } else if (server->phase == RUNNING) {
         assert(msg->kind == MSG_SHARED);
         follow_shared(server);

@@ -127,6 +127,7 @@ void shared_take(struct config *config, const struct config *wanted, bool is_sta
         const char *problem = NULL;
         if (hash != hash_of(wanted, i) && wanted->origins[i].source == CONFIG_SHARED)
             problem = "needs a restart to use";
+        if (problem != NULL) report->needs_restart = true;
         if (wanted->is_overridden[i]) problem = "has a value of its own that differs from";
         if (wanted->is_ignored[i]) problem = "has other settings that do not fit";
         if (problem != NULL && report->problem[0] == '\0')

@@ -21,6 +21,7 @@ struct json;
 struct shared_report {
     char problem[200]; /* a sentence without its subject, the node; empty: none */
     char values[700];  /* " name=hash " for settings that all nodes should have alike */
+    bool needs_restart;
 };
 
 /* Writes the shared settings `old` after `changes`, an object in which null unsets. Checks them

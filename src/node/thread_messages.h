@@ -54,6 +54,7 @@ enum msg_kind {
     MSG_APPEND,       /* domain -> store: committed events of whole raft entries, in order */
     MSG_DURABLE,      /* store -> domain -> web: a commit has ended, or has found no room */
     MSG_SHARED,       /* domain -> main: the store has new shared settings */
+    MSG_CAUGHT_UP,    /* domain -> main: after MSG_SHARED for all that the start has missed */
     MSG_SETTINGS,     /* main -> domain, web, push: use these settings from now on */
     MSG_DRAIN_ASKED,  /* web, domain -> main: shut this node down gracefully */
     MSG_DAMAGED,      /* any -> main: the event store cannot be used */

@@ -187,6 +187,26 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     assert.equal(await one.start().end(), 3, one.logTail());
   });
 
+  test('uses the shared settings that need a restart', limit, async t => {
+    const cluster = await begin(t),
+      [node] = cluster.nodes;
+    assert.equal((await cluster.cli(['config', 'set', 'ui.title', 'Kettle'])).code, 0);
+    await cluster.level();
+    await node.kill();
+    wipe(node);
+    node.start();
+    await until(
+      'it has the title',
+      async () => /Kettle/.test((await request(`${node.url}/tea`)).text),
+      20_000,
+    );
+    await reaches(node, 'done');
+    assert.deepEqual(
+      cluster.nodes.map(one => one.log().split('starting again').length - 1),
+      [1, 0, 0],
+    );
+  });
+
   for (const host of ['127.0.0.1', '[::ffff:127.0.0.1]']) {
     test(`heals as a first server at ${host}, without peers and join`, limit, async t => {
       const cluster = await Cluster.prepare({ options }),

@@ -73,6 +73,7 @@ struct domain_thread {
     bool is_quiet;
     bool leads;                  /* when the newest report was made */
     bool awaits_counts;          /* in the newest report, the projections were behind */
+    bool has_caught_up;          /* MSG_CAUGHT_UP was sent */
     bool was_ready;              /* the state that was logged last */
     uint64_t told_ms;            /* when the newest report was made */
     uint64_t told_presence;      /* the version of presence in it */
@@ -276,9 +277,12 @@ static void follow_store(struct domain_thread *domain)
     projector_follow(&domain->projector, domain->stats.durable);
     follower_follow(&domain->bot_scan, domain->stats.durable);
     uint64_t settings = domain->chat.last_settings;
-    if (settings == domain->told_settings || settings > domain->stats.durable) return;
+    if (settings > domain->stats.durable) return;
+    if (settings != domain->told_settings) mailbox_signal(domain->main, MSG_SHARED);
     domain->told_settings = settings;
-    mailbox_signal(domain->main, MSG_SHARED);
+    if (domain->has_caught_up || !domain->was_ready) return;
+    domain->has_caught_up = true;
+    mailbox_signal(domain->main, MSG_CAUGHT_UP);
 }
 
 /* The store also records how far raft's log is on disk, to notice at the next start if the log has
