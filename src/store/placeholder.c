@@ -5,6 +5,7 @@
 #include "chat/changes.h"
 #include "chat/ts.h"
 #include "store/event_store_internal.h"
+#include "store/times.h"
 
 /* Finds the key of the row that points to the event. Reads the whole table if there is none. */
 static bool find_key(MDB_txn *txn, MDB_dbi table, uint64_t number, MDB_val *key)
@@ -79,6 +80,10 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
     struct chat_room room = room_after(store, txn, message);
     bool has_time = !changes->is_only_in_thread && room.last_at_ms >= before.at_ms;
     message->at_ms = has_time ? room.last_at_ms : before.at_ms;
+    struct slice set_backs;
+    (void)set_backs_get(store, txn, &set_backs);
+    for (struct set_back back; set_backs_pop(&set_backs, &back);)
+        if (back.number == message->number + 1) message->at_ms = back.from_ms;
     message->is_broadcast = has_time && message->thread != 0;
     message->sender_id = room.last_sender_id;
     message->run = room.run;

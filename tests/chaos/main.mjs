@@ -224,7 +224,8 @@ async function runSeed(seed, options, isApart) {
     const digests = histories.filter(Boolean).map(events => events.at(-1)?.digest);
     if (new Set(digests).size > 1) problems.push(`the digests differ: ${digests.join(' ')}`);
     // Times must never go back, even if the clocks did.
-    const back = (histories.find(Boolean) ?? []).find((event, i, all) => i > 0 && event.at < all[i - 1].at);
+    const back = (histories.find(Boolean) ?? []).find((event, i, all) =>
+      i > 0 && event.at < all[i - 1].at && event.type !== 'time_set_back');
     if (back) problems.push(`number ${back.number} is older than the one before it: ${back.at}`);
     keep ||= problems.length > 0 || result.errors.length > 0;
     if (keep) for (const node of cluster.nodes) node.said = await node.status().catch(error => error.message);

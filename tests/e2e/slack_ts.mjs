@@ -172,7 +172,7 @@ test('the parts of a long imported text take no ts that Slack has used', limit, 
   assert.deepEqual([await tool.textOf(ts(1, 2)), await tool.textOf(ts(1, 3))], ['two', 'three']);
 });
 
-test('each ts rises while the time stands still', { ...limit, skip: NodeClock.skip }, async t => {
+test('each ts rises after the time is set back', { ...limit, skip: NodeClock.skip }, async t => {
   const clock = new NodeClock(),
     options = ['--chat-rate', '0'];
   const cluster = await Cluster.prepare({ nodes: 1, options, env: clock.env });
@@ -195,6 +195,6 @@ test('each ts rises while the time stands still', { ...limit, skip: NodeClock.sk
   await tool.merge(at(ts(1), 'older'), at(plus(last, -500), 'among them'));
   await tool.post('merged');
   await site.read();
-  assert.equal(site.sent('merged').at, site.sent('0 0').at);
+  assert.ok(Number(last) * 1000 > Date.parse(site.sent('merged').at), 'the ts stays ahead');
   assertRising(await tool.check(100));
 });

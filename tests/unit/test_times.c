@@ -2,6 +2,8 @@
 #include <inttypes.h>
 
 #include "account_fixture.h"
+#include "damaged_store.h"
+#include "store/mend.h"
 #include "store/times.h"
 
 #define DAY(number) (DAY_IN_MS * 2 + DAY_IN_MS * (number))
@@ -103,12 +105,43 @@ static void what_was_made_under_the_wrong_date_counts_from_before_it(void **stat
     assert_int_equal(account_of_person(&fixture->chat, OLA)->code_step, DAY(1) / CODE_STEP_MS + 1);
 }
 
+/* Otherwise the history would not lead to its time_set_back any more. */
+static void the_placeholder_of_a_reply_keeps_the_time_that_was_set_back(void **state)
+{
+    struct fixture *fixture = *state;
+    begin(fixture);
+    uint64_t first = say_on(fixture, 0);
+    struct command reply = {.id = id_of(first + 1),
+                            .room = slice_of("tea"),
+                            .sender_id = id_of_person(KARI),
+                            .text = slice_of("reply"),
+                            .thread = first,
+                            .at_ms = DAY(400),
+                            .unseen_up_to = first,
+                            .format = team_format,
+                            .salt.is_set = true};
+    apply(fixture, &reply, first + 1);
+    assert_int_equal(set_back(fixture, OPERATOR, 1, 0), CHAT_ACCEPTED);
+    append(fixture, 1, fixture->count);
+    event_store_close(fixture->store);
+    fixture->events[first]->bytes[fixture->events[first]->len - 1] ^= 1;
+    change_event(fixture, first + 1, shared_slice(fixture->events[first]));
+    struct event_store_options options = {.dir = fixture->store_dir, .may_heal = true};
+    assert_int_equal(event_store_open(&fixture->store, &options, NULL), 0);
+    event_store_find_flaws(fixture->store);
+    struct mending mending = {.copy = NULL};
+    assert_int_equal(event_store_flaws(fixture->store, 0, &mending.flaw), 1);
+    assert_int_equal(event_store_mend(fixture->store, &mending, NULL), 0);
+    check_sound(fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(only_a_jump_can_be_undone),
         STORE_TEST(a_search_covers_each_stretch_that_has_its_dates),
         STORE_TEST(what_was_made_under_the_wrong_date_counts_from_before_it),
+        STORE_TEST(the_placeholder_of_a_reply_keeps_the_time_that_was_set_back),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
