@@ -107,6 +107,8 @@ static int check_message(struct event_reader *reader, const struct principal *pr
     int rv = is_for_description ? ERR_NOT_FOUND
                                 : event_reader_message(reader, command->about, &event, NULL);
     *rejection = rv == 0 ? judge(principal, &event, command, text) : CHAT_NO_MESSAGE;
+    /* A placeholder does not say who wrote the message. Another node may know. */
+    if (*rejection == CHAT_NOT_YOURS && event.is_unreadable) return ERR_UNREADABLE;
     if (*rejection == CHAT_REMOVED && takes_stray_pin(reader, command)) *rejection = CHAT_ACCEPTED;
     if (rv == ERR_NOT_FOUND && is_removal && principal->kind == PRINCIPAL_OPERATOR)
         rv = check_description(reader, command, rejection);
