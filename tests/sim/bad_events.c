@@ -98,7 +98,8 @@ bool bad_events_lack_a_copy(struct simulation *simulation)
 {
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
-        for (uint64_t number = 1; computer->had_bad_event && number <= computer->durable; number++)
+        if (!computer->had_bad_event || computer->is_clone) continue;
+        for (uint64_t number = 1; number <= computer->durable; number++)
             if (!has_copy(simulation, number)) return true;
     }
     return false;

@@ -94,6 +94,7 @@ static void tell(struct taken *taken)
 /* Is it the event of this command? Two commands under one id have other senders. */
 static bool is_same(const struct event *event, const struct command *command)
 {
+    if (event->is_unreadable) return slice_equal(event->room, command->room);
     return memcmp(&event->sender_id, &command->sender_id, sizeof event->sender_id) == 0;
 }
 

@@ -332,6 +332,18 @@ static bool is_wait_unanswered(const struct simulation *simulation)
     return is_deadlock && silent > 0 && 2 * certain <= simulation->ledger->voters_count;
 }
 
+/* Has the only voter lost committed entries, while a stand-by runs that can tell it so? */
+static bool is_only_voter_exposed(const struct simulation *simulation)
+{
+    const struct ledger *ledger = simulation->ledger;
+    if (ledger->voters_count != 1 || ledger->lost_from == 0) return false;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (!other->is_clone && !is_voter(other) && raft_of(other) != NULL) return true;
+    }
+    return false;
+}
+
 enum exception ledger_why_stuck(struct simulation *simulation)
 {
     const struct ledger *ledger = simulation->ledger;
@@ -344,6 +356,7 @@ enum exception ledger_why_stuck(struct simulation *simulation)
         if (raft == NULL || raft->configuration_uncommitted_index <= ledger->voters_index) continue;
         if (!has_majority(simulation, voters, list_voters(raft, voters))) return MAJORITY_LOST;
     }
+    if (is_only_voter_exposed(simulation)) return OLD_ONLY_VOTER;
     if (is_wait_unanswered(simulation)) return WAIT_UNANSWERED;
     if (bad_events_lack_a_copy(simulation)) return EVENT_DESTROYED;
     return known_file_is_destroyed(simulation) ? FILE_DESTROYED : NO_EXCEPTION;

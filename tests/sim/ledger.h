@@ -19,6 +19,7 @@
     X(EVENT_DESTROYED, "loss: every copy of an event had a bad bit")                            \
     X(MAJORITY_LOST, "stop: half of the voters or more had no usable data")                     \
     X(WAIT_UNANSWERED, "stop: a node waited for a lost voter, after a move or without healing") \
+    X(OLD_ONLY_VOTER, "stop: a stand-by knew that the only voter had an older disk")            \
     X(NEW_ADDRESS, "commands: a node lost data and changed its address at once")
 
 #define EXCEPTION_ENUM(name, words) name,

@@ -10,7 +10,9 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "cluster/node_state.h"
 #include "cluster/raft/log_check.h"
+#include "computer.h"
 #include "loop.h"
 
 static struct raft_disk *disk_of(struct raft_io *io)
@@ -172,12 +174,12 @@ static void on_read(void *expected)
         if (work == expected) break;
     }
     if (work == NULL) return; /* canceled */
-    if (disk->fails_reading) {
-        disk->fails_reading = false;
-        fail(work);
-    }
+    bool fails = disk->fails_reading;
+    disk->fails_reading = false;
     DL_DELETE(disk->reads, work);
-    respond(work, 0);
+    respond(work, fails ? RAFT_IOERR : 0);
+    if (fails && !((struct computer *)disk->process)->node->is_silent)
+        process_exit(99, "the node goes on although it cannot read its disk");
 }
 
 static struct disk_work *work_new(struct raft_disk *disk, enum work_kind kind)

@@ -3,7 +3,8 @@
  *   writes   One after another, each with a latency. Appends that come during a write are the next
  *            one, together. What raft was told is stored is on the disk. When the process ends, any
  *            first part of what was queued may have reached the disk.
- *   errors   A write or a read may fail. Then the node has to end itself.
+ *   errors   A write or a read may fail. Then the node has to end itself. After a read it may
+ *            instead fall silent and start again.
  */
 #pragma once
 #include "disk_log.h"

@@ -185,11 +185,12 @@ static void describe_nodes(struct simulation *simulation, char *out, size_t size
     }
 }
 
-/* Only a run that has failed can have one. */
+/* Only a run that has failed, or has lost an event for good, can have one. */
 static enum exception find_exception(struct simulation *simulation, bool is_finished)
 {
     if (simulation->complaint[0] != '\0') return simulation->ledger->excuse;
-    return is_finished ? NO_EXCEPTION : ledger_why_stuck(simulation);
+    if (!is_finished) return ledger_why_stuck(simulation);
+    return bad_events_lack_a_copy(simulation) ? EVENT_DESTROYED : NO_EXCEPTION;
 }
 
 /* All that clients and pages saw before the exception must fit the ledger's history. Only the

@@ -13,7 +13,7 @@ static uint64_t end_of(struct run_options options, struct checker_report *report
 {
     static struct run_result result;
     run_seed(&options, &result);
-    assert_true(result.is_good);
+    if (!result.is_good) fail_msg("%s: %s", result.error, result.words);
     *report = result.report;
     return result.counts.schedule.random;
 }
