@@ -129,8 +129,7 @@ static void the_placeholder_of_a_reply_keeps_the_time_that_was_set_back(void **s
     struct event_store_options options = {.dir = fixture->store_dir, .may_heal = true};
     assert_int_equal(event_store_open(&fixture->store, &options, NULL), 0);
     event_store_find_flaws(fixture->store);
-    struct mending mending = {.copy = NULL};
-    assert_int_equal(event_store_flaws(fixture->store, 0, &mending.flaw), 1);
+    struct mending mending = {.flaw = {.number = first + 1, .last = fixture->count}};
     assert_int_equal(event_store_mend(fixture->store, &mending, NULL), 0);
     check_sound(fixture);
 }
