@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { admit, remove } from '../lib/members.mjs';
+import { admit, remove, votersAre } from '../lib/members.mjs';
 import { pause, until } from '../lib/wait.mjs';
 
 const others = (cluster, nodes) => cluster.nodes.filter(node => !nodes.includes(node));
@@ -64,8 +64,7 @@ function flipBits(file, random) {
   fs.writeFileSync(file, bytes);
 }
 
-/* Removes the node, empties its disk, and adds it again under the same name, as in
- * docs/operations.md. */
+/* Removes the node, empties its disk, and adds it again under the same name. */
 async function rejoin(cluster, node) {
   await node.kill();
   await remove(cluster, node.name);
@@ -73,6 +72,23 @@ async function rejoin(cluster, node) {
   node.join = others(cluster, [node]).map(one => `${one.name}=${one.address}`).join(', ');
   node.start();
   await admit(cluster, node);
+}
+
+/* Starts a node whose data may be unusable. Release 0.4.0 then exits. */
+function startHarmed(node) {
+  node.start().expectedEnd = node.program !== undefined;
+}
+
+/* Waits until such a node votes again, and resolves to how it got there. Only release 0.4.0 gets
+ * an operator's help. */
+async function recovery(cluster, node) {
+  const isReady = await node.ready(node.expectedEnd ? 15_000 : 120_000).catch(error => {
+    if (!node.expectedEnd) throw error;
+  });
+  if (!isReady) await rejoin(cluster, node);
+  node.expectedEnd = false;
+  await votersAre(cluster, cluster.nodes.map(one => one.name).sort().join(' '));
+  return isReady ? 'no command' : 'replaced by hand';
 }
 
 /* Two faults, each on its own node, the second one later. Throws the first error. */
@@ -161,12 +177,19 @@ export const faults = {
     started();
     const file = newestFile(node.dataDir);
     flipBits(file, random);
-    node.start();
-    node.expectedEnd = true;
-    const ended = await Promise.race([node.ended.then(({ code }) => code), node.ready(15_000).then(() => 'ready', () => 'not ready')]);
-    say(`${path.basename(path.dirname(file))}/${path.basename(file)}: ${ended === 'ready' ? 'it runs' : `exit ${ended}`}`);
-    if (ended !== 'ready') await rejoin(cluster, node);
-    else node.expectedEnd = false;
+    startHarmed(node);
+    say(`${path.relative(node.dataDir, file)}: ${await recovery(cluster, node)}`);
+  } },
+  // Empties a disk, and kills its node again at some point of the healing.
+  empty_disk: { count: 1, isLong: true, async act({ cluster, nodes: [node], random, started, say }) {
+    await node.kill();
+    started();
+    fs.rmSync(node.dataDir, { recursive: true });
+    startHarmed(node);
+    await pause(random() * 2000);
+    await node.kill();
+    startHarmed(node);
+    say(await recovery(cluster, node));
   } },
   // Restores an older copy of a directory while the node with the newer data is down. This node and
   // one that was away are a majority, but lack data of the third.
@@ -182,14 +205,11 @@ export const faults = {
     fs.rmSync(old.dataDir, { recursive: true });
     fs.cpSync(copy, old.dataDir, { recursive: true });
     fs.rmSync(copy, { recursive: true });
-    old.start().expectedEnd = true;
+    startHarmed(old);
     far.start();
     await pause(hold); // so that the two could elect a leader
     for (const node of rest) node.start();
-    const ended = await Promise.race([old.ended.then(({ code }) => code), old.ready(20_000).then(() => 'ready', () => 'not ready')]);
-    say(ended === 'ready' ? 'the copy runs' : `the copy: exit ${ended}`);
-    if (ended !== 'ready') await rejoin(cluster, old);
-    else old.expectedEnd = false;
+    say(await recovery(cluster, old));
   } },
   // Leaves the node no, one or two free descriptors. It may exit with 1 if it cannot open a file
   // that it needs, because the reserve is only for clients.
