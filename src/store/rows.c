@@ -540,9 +540,9 @@ static int put_set_back(const struct event_store *store, MDB_txn *txn, const str
 {
     struct slice list;
     struct event before;
-    if (set_backs_get(store, txn, &list) != 0 ||
-        get_event(store, txn, event->number - 1, &before) != 0)
-        return MDB_CORRUPTED;
+    if (set_backs_get(store, txn, &list) != 0) return MDB_CORRUPTED;
+    int rv = get_event(store, txn, event->number - 1, &before);
+    if (rv != 0) return rv;
     LOCAL_BUF(value, SIZE_MAX / 2);
     buf_add(&value, list);
     wire_put_u64(&value, event->number);
