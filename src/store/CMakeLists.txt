@@ -11,7 +11,7 @@ livetea_layer(store
         lmdb_file.c
         load_chat.c
         log_mark.c
-        mend.c placeholder.c
+        flaws.c mend.c placeholder.c
         read_markers.c
         markers_file.c
         rebuild.c

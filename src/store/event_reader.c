@@ -27,30 +27,6 @@ static int event_of_row(const struct event_store *store, MDB_txn *txn, const MDB
     return rv == ERR_NOT_FOUND ? ERR_DATA : rv;
 }
 
-/* ---- rooms ---- */
-
-int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
-             struct chat_room *room)
-{
-    if (name.len == 0 || name.len > ROOM_MAX) return ERR_NOT_FOUND;
-    MDB_val key = val_of(name.at, name.len);
-    MDB_val data;
-    int rv = mdb_get(txn, store->rooms, &key, &data);
-    if (rv != 0) return code_of(rv);
-    return room_decode(room, name, slice_of_val(&data));
-}
-
-uint64_t stream_row_read(const struct event_store *store, MDB_txn *txn, struct slice room,
-                         uint64_t seq, struct changes *changes)
-{
-    char at[STREAM_KEY_MAX];
-    MDB_val key = val_of(at, stream_key(at, room, seq));
-    MDB_val data;
-    uint64_t number = 0;
-    if (mdb_get(txn, store->streams, &key, &data) != 0 || number_of(&data, &number) != 0) return 0;
-    return changes_read(changes, slice_skip(slice_of_val(&data), 8)) ? number : 0;
-}
-
 /* ---- reading ---- */
 
 int event_reader_open(struct event_reader **out, struct event_store *store, struct errmsg *errmsg)
@@ -473,14 +449,6 @@ int event_reader_settings(struct event_reader *reader, uint64_t *number, struct 
     if (rv == 0 && *number != 0) rv = event_reader_get(reader, *number, &event, NULL);
     *text = slice_skip(event.body, slice_find(event.body, ' ') + 1);
     return rv;
-}
-
-int event_reader_placeholder(struct event_reader *reader, uint64_t number, struct shared **bytes)
-{
-    int rv = placeholder_make(reader->store, reader->txn, number, bytes);
-    char what[64];
-    snprintf(what, sizeof what, "event %" PRIu64 " cannot be read", number);
-    return report(reader, rv == 0 ? 0 : ERR_DATA, what);
 }
 
 void event_reader_check(struct event_reader *reader, uint64_t number)

@@ -137,20 +137,6 @@ int event_store_finish(struct event_store *store, MDB_txn *txn, int rv, const ch
     return fail_write(store, errmsg, rv, what);
 }
 
-/* ---- reading one event ---- */
-
-int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
-              struct slice *bytes)
-{
-    size_t wanted = number;
-    MDB_val key = val_of(&wanted, sizeof wanted);
-    MDB_val data;
-    int rv = mdb_get(txn, store->events, &key, &data);
-    if (rv != 0) return code_of(rv);
-    if (bytes != NULL) *bytes = slice_of_val(&data);
-    return event_of_value(store, txn, number, slice_of_val(&data), event);
-}
-
 /* ---- opening ---- */
 
 static int open_tables(struct event_store *store, MDB_txn *txn, unsigned flags)

@@ -7,7 +7,8 @@
  *   create.c        creates the file
  *   verify.c        checks everything
  *   rebuild.c       makes the derived tables again
- *   mend.c          lists and replaces damaged events
+ *   flaws.c         lists damaged events
+ *   mend.c          looks for them, and replaces them
  *   placeholder.c   makes what stands for a damaged message
  *   rows.c          writes the derived tables
  *   wipe.c          erases texts that are gone, and overwrites what is left of erased ones
@@ -158,27 +159,25 @@ int marks_read(const struct event_store *store, MDB_txn *txn, struct event_meta 
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
               struct slice *bytes);
 
-/* In mend.c. Decodes a value of `events`, and lists a flaw. Returns 0 or an ERR_ code. */
+/* In flaws.c, like event_get. Decodes a value of `events`, and lists a flaw. Returns 0 or an ERR_ code. */
 int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t number,
                    struct slice value, struct event *event);
+/* Updates a listed flaw by the present state of its event. */
+void flaw_review(const struct event_store *store, uint64_t number, bool needs_copy);
 /* In placeholder.c. Returns 0, ERR_DATA, or ERR_UNREADABLE if the event is not a message. */
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
                      struct shared **bytes);
-/* In event_reader.c. The same with a reader. */
-int event_reader_placeholder(struct event_reader *reader, uint64_t number, struct shared **bytes);
-/* Reads an event and its rows, only to find damage. */
+/* In event_reader.c. Reads an event and its rows, only to find damage. */
 void event_reader_check(struct event_reader *reader, uint64_t number);
 
 /* ---- rows ---- */
 
-/* In event_reader.c. Returns 0 or an ERR_ code. */
+/* In rows.c. Returns 0 or an ERR_ code. */
 int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
              struct chat_room *room);
 /* Returns the number of a room's message, or 0 if its row is missing or damaged. */
 uint64_t stream_row_read(const struct event_store *store, MDB_txn *txn, struct slice room,
                          uint64_t seq, struct changes *changes);
-/* In rebuild.c. Sets the version of the derived tables. Returns LMDB's code. */
-int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version);
 
 static inline int meta_put(const struct event_store *store, MDB_txn *txn, const char *name,
                            const void *value, size_t size)
@@ -199,6 +198,14 @@ static inline int meta_get(const struct event_store *store, MDB_txn *txn, const 
     if (data.mv_size != size || data.mv_data == NULL) return ERR_DATA;
     *value = data.mv_data;
     return 0;
+}
+
+/* Sets the version of the derived tables. */
+static inline int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version)
+{
+    char value[4];
+    little_store(value, version, sizeof value);
+    return meta_put(store, txn, "derived", value, sizeof value);
 }
 
 static inline int last_put(const struct event_store *store, MDB_txn *txn,

@@ -20,13 +20,6 @@ static int derived_get(const struct event_store *store, MDB_txn *txn, uint32_t *
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
-int derived_put(const struct event_store *store, MDB_txn *txn, uint32_t version)
-{
-    char value[4];
-    little_store(value, version, sizeof value);
-    return meta_put(store, txn, "derived", value, sizeof value);
-}
-
 bool event_store_must_rebuild(const struct event_store *store)
 {
     MDB_txn *txn = NULL;

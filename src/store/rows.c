@@ -23,6 +23,30 @@ void rows_close(struct rows *rows)
     mem_free(rows->places);
 }
 
+/* ---- stored rows ---- */
+
+int room_get(const struct event_store *store, MDB_txn *txn, struct slice name,
+             struct chat_room *room)
+{
+    if (name.len == 0 || name.len > ROOM_MAX) return ERR_NOT_FOUND;
+    MDB_val key = val_of(name.at, name.len);
+    MDB_val data;
+    int rv = mdb_get(txn, store->rooms, &key, &data);
+    if (rv != 0) return code_of(rv);
+    return room_decode(room, name, slice_of_val(&data));
+}
+
+uint64_t stream_row_read(const struct event_store *store, MDB_txn *txn, struct slice room,
+                         uint64_t seq, struct changes *changes)
+{
+    char at[STREAM_KEY_MAX];
+    MDB_val key = val_of(at, stream_key(at, room, seq));
+    MDB_val data;
+    uint64_t number = 0;
+    if (mdb_get(txn, store->streams, &key, &data) != 0 || number_of(&data, &number) != 0) return 0;
+    return changes_read(changes, slice_skip(slice_of_val(&data), 8)) ? number : 0;
+}
+
 /* ---- rooms by name ---- */
 
 /* The place of a room in the hash table, or the free place for it. */
