@@ -154,12 +154,12 @@ int event_store_commit(struct event_store *store, MDB_txn *txn, uint64_t bytes,
  * `what` has failed. */
 int event_store_finish(struct event_store *store, MDB_txn *txn, int rv, const char *what,
                        uint64_t bytes, struct errmsg *errmsg);
-/* Both return 0 or an ERR_ code. `bytes` may be NULL. */
+/* Both return 0 or an ERR_ code. `bytes` may be NULL. event_get is in flaws.c. */
 int marks_read(const struct event_store *store, MDB_txn *txn, struct event_meta *marks);
 int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, struct event *event,
               struct slice *bytes);
 
-/* In flaws.c, like event_get. Decodes a value of `events`, and lists a flaw. Returns 0 or an ERR_ code. */
+/* In flaws.c. Decodes a value of `events`, and lists a flaw. Returns 0 or an ERR_ code. */
 int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t number,
                    struct slice value, struct event *event);
 /* Updates a listed flaw by the present state of its event. */

@@ -316,7 +316,7 @@ static int look_in_store(struct web_thread *thread, struct command_msg *msg)
                                       .ts_us = ts_of(&event)};
     }
     event_reader_end(reader);
-    return rv;
+    return rv == 0 || rv == ERR_NOT_FOUND ? rv : ERR_BUSY; /* damage, which is being repaired */
 }
 
 /* ---- sending ---- */
