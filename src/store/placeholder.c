@@ -91,10 +91,6 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
         message->at_ms = store->marks.at_ms;
         message->digest = store->marks.digest;
     }
-    struct slice set_backs;
-    (void)set_backs_get(store, txn, &set_backs);
-    for (struct set_back back; set_backs_pop(&set_backs, &back);)
-        if (back.number == message->number + 1) message->at_ms = back.from_ms;
     if (message->thread != 0) message->version = FORMAT_NAMED_VERSION;
     if (before.version > FORMAT_NAMED_VERSION) message->version = before.version;
     message->salt.is_set = message->version != 0;
