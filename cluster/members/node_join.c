@@ -511,7 +511,8 @@ static void ask_back(struct node *node, const struct membership_question *questi
     bool is_alone = node->options.may_heal && node->raft.configuration.n == 1;
     bool is_ours =
         former != NULL && memcmp(former->cluster, question->cluster, sizeof former->cluster) == 0;
-    if ((node->phase == NODE_FORMING || is_alone || is_ours) && question->joined > 0)
+    bool has_no_list = node->raft_is_open && node->raft.configuration.n == 0;
+    if ((node->phase == NODE_FORMING || is_alone || is_ours || has_no_list) && question->joined > 0)
         ask_one(node->asking, self_address(question->self));
 }
 

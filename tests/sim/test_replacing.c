@@ -251,6 +251,22 @@ static void a_follower_takes_over_if_the_leader_does_not_replace(void **state)
 
 /* ---- removed nodes ---- */
 
+static void a_node_without_a_log_finds_members_that_have_moved(void **state)
+{
+    nodes_begin_healing(3, 16, UINT32_MAX);
+    unsigned victim = nodes_follower();
+    struct computer *computer = &cluster.computers[victim];
+    nodes_boot_empty(victim);
+    WAIT_FOR(computer->dir.rejoin.step == REJOIN_FETCHES);
+    computer_kill(computer, false);
+    assert_int_equal(computer->disk.log.count, 0);
+    nodes_boot_moved((victim + 1) % 3);
+    simulation_run(&cluster, CHANCE_MS);
+    nodes_boot_moved((victim + 2) % 3);
+    nodes_start(victim);
+    WAIT_FOR(nodes_are_ready());
+}
+
 static void a_node_that_is_emptied_after_its_removal_waits(void **state)
 {
     begin(3);
@@ -375,6 +391,7 @@ int main(int argc, char **argv)
         TEST(the_new_id_does_not_help_to_commit_its_own_admission),
         TEST(booted_members_do_not_wait_for_a_former_id),
         TEST(a_follower_takes_over_if_the_leader_does_not_replace),
+        TEST(a_node_without_a_log_finds_members_that_have_moved),
         TEST(a_node_that_is_emptied_after_its_removal_waits),
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
