@@ -184,6 +184,13 @@ static enum exception why_lost(const struct simulation *simulation, uint64_t ind
     return NO_EXCEPTION;
 }
 
+void ledger_missed(struct simulation *simulation, uint64_t number)
+{
+    struct ledger *ledger = simulation->ledger;
+    if (ledger == NULL || simulation->complaint[0] != '\0') return;
+    ledger->excuse = why_lost(simulation, ledger->indexes[number - 1]);
+}
+
 /* ---- what is committed ---- */
 
 static void end_in_loss(const struct computer *computer, uint64_t index)

@@ -67,5 +67,7 @@ void ledger_put_back(struct computer *computer);
 /* Returns the last committed entry that its disk has. */
 uint64_t ledger_held(const struct computer *computer);
 
+/* Call it before a complaint that a node did not know of this acknowledged event. */
+void ledger_missed(struct simulation *simulation, uint64_t number);
 /* The cluster has not recovered. Returns why it could not, or NO_EXCEPTION. */
 enum exception ledger_why_stuck(struct simulation *simulation);

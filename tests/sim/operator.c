@@ -126,6 +126,7 @@ static void on_barrier(struct barrier_request *request, int status)
     struct simulation *simulation = backup->computer->simulation;
     bool lacks_some = backup->computer->applied < backup->acknowledged;
     simulation->backups += status == 0;
+    if (status == 0 && lacks_some) ledger_missed(simulation, backup->computer->applied + 1);
     if (status == 0 && lacks_some && simulation->complaint[0] == '\0')
         snprintf(simulation->complaint, sizeof simulation->complaint,
                  "a backup of %s ends at %" PRIu64 ", but %" PRIu64 " was acknowledged before",
