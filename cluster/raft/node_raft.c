@@ -339,6 +339,20 @@ static void check_log(struct node *node)
     }
 }
 
+/* The next message's ts follows from the last event's. If that event is damaged, only one with a
+ * stored ts just before it can tell. With a guess, this node would make other events than the
+ * rest. */
+static void check_last_event(struct node *node)
+{
+    const struct data_dir *dir = node->options.dir;
+    uint64_t last = node->options.meta.number;
+    struct event event;
+    if (dir->format < FORMAT_TS || !dir->rejoin.is_possible) return;
+    if (node_event_at(node, last, &event) != ERR_UNREADABLE) return;
+    if (node_event_at(node, last - 1, &event) == 0 && event.version >= FORMAT_TS) return;
+    node_damaged(node, "the last event of the history in %s is damaged", dir->path);
+}
+
 /* Events from before the log can only come from other nodes. A node that has just joined may have
  * a list of members from before it was added, so the only member need not be this node. */
 static void check_history(const struct node *node)
@@ -395,6 +409,7 @@ void node_raft_start(struct node *node, bool must_bootstrap)
     rv = raft_start(&node->raft);
     if (rv != 0) cannot_start(node, path, rv);
     if (rv == 0) check_log(node);
+    if (!node->is_silent) check_last_event(node);
     if (node->is_silent) return;
     check_history(node);
     node_wipe_start(node);

@@ -446,10 +446,13 @@ static void update_room(struct chat *chat, const struct event *event)
     if (is_new || has_new_state) chat_update_catalog(chat);
 }
 
+/* A placeholder's ts is a guess, which other nodes do not share. The next event overrules it. */
 static void raise_next_ts(struct chat *chat, const struct event *event)
 {
     int64_t next_us = ts_after(event);
+    if (!event->is_unreadable) chat->next_ts_us = chat->sure_ts_us;
     if (next_us > chat->next_ts_us) chat->next_ts_us = next_us;
+    if (!event->is_unreadable) chat->sure_ts_us = chat->next_ts_us;
 }
 
 /* Updates the state after an event, which this node or another one has made. */

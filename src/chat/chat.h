@@ -105,7 +105,8 @@ struct chat {
     uint64_t index;  /* of the last raft entry that was applied */
     int64_t at_ms;   /* of the last event */
     struct digest digest;
-    int64_t next_ts_us;  /* the lowest ts for a new message (ts.h); it never falls */
+    int64_t next_ts_us;  /* the lowest ts for a new message (ts.h) */
+    int64_t sure_ts_us;  /* next_ts_us without the guesses of placeholders; it never falls */
     int64_t set_back_ms; /* how far the time was set back in all; at_ms plus this never falls */
     struct dedup window;
     struct rate rate;          /* of each sender without a token */

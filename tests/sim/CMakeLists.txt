@@ -55,6 +55,8 @@ foreach(name simulation mutations scenarios marker_sync members nodes unfit firs
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
 endforeach()
+livetea_sim_test(bad_events)
+target_link_libraries(test_bad_events PRIVATE livetea_simulation)
 livetea_sim_test(status)
 target_link_libraries(test_status PRIVATE livetea_simulation)
 livetea_sim_test(replacing)

@@ -1,0 +1,55 @@
+/* A node that starts with a damaged message must still make the same events as the others. */
+#include "bad_events.h"
+#include "nodes.h"
+#include "operator.h"
+
+/* The first message with a stored ts is damaged, and another follows within its second. */
+static void restart_and_write(unsigned messages, bool is_upgraded)
+{
+    struct ledger ledger = {.committed = 0};
+    nodes_prepare(3, 8192);
+    cluster.may_heal = true;
+    cluster.ledger = &ledger;
+    cluster.oldest_reads = is_upgraded ? FORMAT_TS - 1 : 0;
+    nodes_start_all();
+    unsigned leader = nodes_leader()->place;
+    struct computer *victim = &cluster.computers[nodes_follower()];
+    if (is_upgraded) {
+        nodes_write_many(leader, 1, "in the old format");
+        cluster.oldest_reads = 0;
+        operator_ask(&cluster, CHANGE_FORMAT, leader);
+    }
+    WAIT_FOR(victim->dir.format >= FORMAT_TS);
+    simulation_run(&cluster, 2000 - cluster.schedule.now_ms % 1000);
+    uint64_t last = nodes_write_many(leader, messages, "before");
+    WAIT_FOR(victim->durable == last);
+    assert_true(bad_events_flip(victim, last - messages + 1));
+    computer_kill(victim, false);
+    nodes_start(victim->place);
+    nodes_write_many(leader, 1, "after");
+    WAIT_FOR(cluster.complaint[0] != '\0' || nodes_are_level());
+    assert_string_equal(cluster.complaint, "");
+    nodes_end(NULL);
+    ledger_close(&ledger);
+}
+
+static void a_damaged_last_message_changes_no_later_ts(void **state)
+{
+    restart_and_write(1, false);
+    restart_and_write(1, true);
+}
+
+static void a_damaged_earlier_message_changes_no_later_ts(void **state)
+{
+    restart_and_write(2, false);
+    restart_and_write(2, true);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        PROMISE("P2", a_damaged_last_message_changes_no_later_ts),
+        PROMISE("P2", a_damaged_earlier_message_changes_no_later_ts),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
