@@ -201,7 +201,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
   });
 
   step('a machine that has lost its data founds no second chat, and joins again', async () => {
-    const [two, three] = guide.machines, tea = await start(1), [invite, join] = guide.sections.get('Add a machine');
+    const [, three] = guide.machines, tea = await start(1), [invite, join] = guide.sections.get('Add a machine');
     await tea.must('apt install -y ./livetea_*.deb caddy');
     await tea.must(`echo '127.0.1.1 ${chat}' >>/etc/hosts`);
     assert.match((await tea.run(`livetea setup ${chat}`)).out, /is a chat already, at 10\.0\.0\.1[23]\. To add this machine/);
@@ -209,12 +209,21 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await guide.type(join);
 
     await three.must('systemctl stop livetea; mv /var/lib/livetea /root/lost; systemctl start livetea');
-    await until('it waits', async () => (await status(three)).node.role === 'joining', 20_000, 200);
-    await guide.type({ ...invite, where: 'tea-2' });
-    assert.match((await three.run(`livetea setup --join ${guide.token}`)).out, /run livetea members remove tea-3 first.*still valid/);
-    await until('it is removed', () => two.must('livetea members remove tea-3'), 20_000, 200);
-    assert.match(await three.must(`livetea setup --join ${guide.token}`), /All 3 nodes are up/);
+    await until('it heals', async () => /All 3 nodes are up/.test(await three.must('livetea status')), 30_000, 200);
     await assertNothingLost(three);
+  });
+
+  step('a token brings back a machine that has lost its secret, or its whole disk', async () => {
+    const [invite, join] = guide.sections.get('Add a machine'), three = guide.named('tea-3');
+    await three.must('systemctl stop livetea; rm /etc/livetea/secret');
+    await guide.type(invite);
+    assert.match(await three.must(`livetea setup --join ${guide.token}`), /All 3 nodes are up/);
+
+    await guide.lose([three]);
+    await start(3);
+    await guide.type(invite);
+    assert.match(await guide.type(join), /All 3 nodes are up/);
+    await assertNothingLost(guide.named('tea-3'));
   });
 
   step('When most machines are lost', async () => {
