@@ -148,6 +148,14 @@ static int join_into(const char *folder, const struct config *config, struct buf
     return rv != 0 ? rv : file_sync_directory(folder, errmsg);
 }
 
+/* A member that heals may have no VERSION. */
+static bool is_members_dir(const char *data_dir)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/REJOIN", data_dir);
+    return access(path, F_OK) == 0;
+}
+
 int join_before_serving(const struct config *config, struct errmsg *errmsg)
 {
     const char *path = config->node.data_dir, *text = config->cluster.join_token;
@@ -158,8 +166,8 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     if (join_was_used(folder, text)) return 0;
     (void)join_token_read(&token, slice_make(text, strlen(text)));
     bool has_any_secret = access(config->node.secret_file, F_OK) == 0;
-    bool is_used = data_dir_is_used(path, NULL);
-    bool has_joined = is_used && access(folder, F_OK) == 0; /* with an earlier token */
+    bool is_used = data_dir_is_used(path, NULL), is_healing = !is_used && is_members_dir(path);
+    bool has_joined = (is_used || is_healing) && access(folder, F_OK) == 0; /* by another token */
     if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
         if (has_joined) return 0;
         return errmsg_fail(
@@ -170,7 +178,8 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     }
     /* A token that was left in the settings may fail, because it is older than the secret. */
     bool can_start = has_joined && has_any_secret;
-    int rv = data_dir_open(&dir, path, config->node.name, errmsg);
+    int rv = is_healing ? data_dir_lock(&dir, path, errmsg)
+                        : data_dir_open(&dir, path, config->node.name, errmsg);
     if (rv != 0) return rv;
     LOCAL_BUF(bytes, WELCOME_MAX);
     LOCAL_BUF(lines, WELCOME_MAX);
