@@ -55,6 +55,8 @@ static bool lacks_events(struct request_context *ctx, bool may_be_behind)
     if (overview->door == OVERVIEW_OPEN && (may_be_behind || overview->behind == 0)) return false;
     if (overview->door == OVERVIEW_JOINING)
         context_error(ctx, 503, "joining", "This node is not a member of the cluster yet.");
+    else if (overview->door == OVERVIEW_FORMING)
+        context_error(ctx, 503, "no_leader", "This node is waiting for the other nodes.");
     else
         context_error(ctx, 503, "catching_up",
                       "This node is catching up. Try another node, or try again in a moment.");

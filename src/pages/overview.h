@@ -61,9 +61,10 @@ struct overview_event {
 /* Does this node open new pages? Pages that are open already stay, and show a strip. */
 enum overview_door {
     OVERVIEW_OPEN,
-    OVERVIEW_GAP,    /* no: it is fetching missing events */
-    OVERVIEW_OLD,    /* no: its data is an older copy */
-    OVERVIEW_JOINING /* no: it is waiting to join the cluster, and has no history yet */
+    OVERVIEW_GAP,     /* no: it is fetching missing events */
+    OVERVIEW_OLD,     /* no: its data is an older copy */
+    OVERVIEW_FORMING, /* no: it may be an emptied founder, whose chat has accounts */
+    OVERVIEW_JOINING  /* no: it is waiting to join the cluster, and has no history yet */
 };
 
 enum health { HEALTH_OK, HEALTH_DEGRADED, HEALTH_ELECTING, HEALTH_CUT_OFF, HEALTH_NO_MAJORITY };

@@ -296,6 +296,8 @@ bool site_is_closed(struct request_context *ctx, const struct http_request *requ
         buf_add(&error_message, slice_of(" messages."));
     } else if (overview->door == OVERVIEW_OLD) {
         buf_add(&error_message, slice_of("This node has old data, and must catch up first."));
+    } else if (overview->door == OVERVIEW_FORMING) {
+        buf_add(&error_message, slice_of("This node is waiting for the other nodes."));
     } else if (overview->door == OVERVIEW_JOINING) {
         buf_add(&error_message,
                 slice_from(overview->has_causes ? overview->summary

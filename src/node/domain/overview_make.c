@@ -172,6 +172,7 @@ struct shared *overview_make(const struct overview_input *input)
     overview->is_disk_full = cluster->is_disk_full;
     overview->counted = input->counted;
     if (cluster->is_old) overview->door = OVERVIEW_OLD;
+    if (cluster->is_forming) overview->door = OVERVIEW_FORMING;
     if (cluster->is_joining) overview->door = OVERVIEW_JOINING;
     if (cluster->has_gap) {
         overview->door = OVERVIEW_GAP;
