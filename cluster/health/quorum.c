@@ -187,8 +187,8 @@ static void add_rivals(struct causes *causes, const struct cluster_status *clust
                  cluster->rivals[i]);
     }
     add(causes,
-        "A second cluster runs%s and counts %s as its member: stop its nodes, and add them to this "
-        "cluster with empty directories.",
+        "A second cluster runs%s and counts %s as its member. Keep the cluster that has your "
+        "messages: stop the other's nodes, and add them with empty directories.",
         names, member->name);
 }
 

@@ -19,6 +19,7 @@ enum {
     ASK_DEADLINE_MS = 2 * LINK_DEADLINE_MS,
     ASK_SERVED_MAX = 8,                /* questions that are answered at once */
     ASKER_FRESH_MS = 5 * ASK_EVERY_MS, /* after that, a node no longer counts as asking */
+    REFUSALS_MAX = MEMBERS_MAX,        /* by then, a member that heals would have responded */
     LOST_MS = 2000,                    /* until a member without a leader asks */
     LOST_ELECTIONS = 5,                /* the same, in election timeouts; the longer counts */
     FORMING_ASKS_MS = 2000,            /* between two questions while forming */
@@ -54,6 +55,7 @@ struct asking {
     uint64_t asked_ms;                    /* when we last asked */
     uint64_t responded_ms;                /* when we last got a response */
     uint64_t heals_ms;                    /* when we last got MEMBERSHIP_HEALS */
+    unsigned refusals;                    /* from members, since the last MEMBERSHIP_HEALS */
     uint64_t logged_ms;                   /* when we last logged that nobody answers */
     uint64_t silent_ms;                   /* how long we wait before we log that again */
     uint64_t stray_logged_ms;             /* when we last logged a question from a non-member */
@@ -306,6 +308,8 @@ static void on_response_joining(struct node *node, const char *where,
     }
     if (response->members_count > 0) node_take_told(node, response);
     if (response->verdict == MEMBERSHIP_ADMITTED) asking->admission = *response;
+    if (response->verdict == MEMBERSHIP_HEALS) asking->refusals = 0;
+    if (response->verdict == MEMBERSHIP_WAIT && response->index > 0) asking->refusals++;
     /* Members that do not heal advise commands, which are not needed if another member does. */
     if (response->verdict == MEMBERSHIP_HEALS)
         asking->heals_ms = clock_ms();
@@ -665,6 +669,11 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
 const char *node_join_note(const struct node *node)
 {
     return node->asking->note;
+}
+
+bool node_join_is_refused(const struct node *node)
+{
+    return node->asking->refusals > REFUSALS_MAX && !is_fresh(node->asking->heals_ms);
 }
 
 void node_asking_start(struct node *node)

@@ -37,6 +37,8 @@ void node_on_ask(void *owner, struct link *link);
 bool node_let_in(struct node *node);
 /* The members' last answer to our request to join. Never NULL. */
 const char *node_join_note(const struct node *node);
+/* Do the members let this node in only by a command? */
+bool node_join_is_refused(const struct node *node);
 /* Returns the address of the node that asks to join under this name, and its id; or NULL. */
 const char *node_asker(const struct node *node, const char *name, uint64_t *id);
 /* Returns the id of a healing node that may now replace the member `*old`; or 0. */

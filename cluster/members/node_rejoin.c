@@ -202,7 +202,7 @@ static void keep_up(struct node *node, uint64_t now_ms)
     if (is_time && dir->rejoin.is_possible) look_for_files(node);
 }
 
-static void report(struct node *node, const char *note)
+static void report(struct node *node, const char *note, bool is_refused)
 {
     const struct rejoin *rejoin = &node->options.dir->rejoin;
     enum healing_cause cause = rejoin->was_empty ? HEALING_EMPTY : HEALING_DAMAGED;
@@ -211,6 +211,8 @@ static void report(struct node *node, const char *note)
                      "It has lost its data %" PRIu32 " times in a row, so it waits %" PRIu64
                      " s before it joins again. Check its disk. Found: %s.",
                      rejoin->repeats + 1, delay_s(rejoin), rejoin->reason);
+    } else if (node_former_life(node) != NULL && is_refused) {
+        node_healing(node, cause, HEALING_STUCK, "%s. Found: %s.", note, rejoin->reason);
     } else if (node_former_life(node) != NULL) {
         node_healing(node, cause, HEALING_WAITS,
                      "It waits for a majority to admit it again. Found: %s.%s%s", rejoin->reason,
@@ -227,7 +229,7 @@ static void report(struct node *node, const char *note)
     }
 }
 
-void node_rejoin_tick(struct node *node, const char *note, uint64_t now_ms)
+void node_rejoin_tick(struct node *node, const char *note, bool is_refused, uint64_t now_ms)
 {
     /* A list without this node is from before it joined. */
     bool is_listed = node->raft_is_open && node_server(&node->raft.configuration, node->id) != NULL;
@@ -235,5 +237,5 @@ void node_rejoin_tick(struct node *node, const char *note, uint64_t now_ms)
         node->options.dir->rejoin.is_possible = false;
     else if (is_listed && node->options.dir->rejoin.path[0] != '\0')
         keep_up(node, now_ms);
-    report(node, note);
+    report(node, note, is_refused);
 }

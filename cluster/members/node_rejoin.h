@@ -40,5 +40,5 @@ void node_rejoin_admitted(struct node *node, const struct membership_response *a
 /* May it lack a part of the history that it has had? Then it must serve no chat. */
 bool node_is_rejoining(const struct node *node);
 
-/* `note` is that of node_join_note. */
-void node_rejoin_tick(struct node *node, const char *note, uint64_t now_ms);
+/* `note` and `is_refused` are from node_join.h. */
+void node_rejoin_tick(struct node *node, const char *note, bool is_refused, uint64_t now_ms);

@@ -345,12 +345,16 @@ static void report_wait(struct node *node, enum healing_cause cause, uint64_t no
             buf_printf(&names, "%s%s", names.len > 0 ? "," : "", other->name);
     }
     if (names.len == 0) buf_add(&names, slice_of("a leader"));
-    if (cause != HEALING_OLD) {
+    if (cause == HEALING_BOOT && node->options.boot_wait_ms != UINT32_MAX) {
+        errmsg_set(&advice, "After %u s (cluster.boot_wait), any majority is enough",
+                   (unsigned)(node->options.boot_wait_ms / 1000));
+    } else if (cause != HEALING_OLD) {
         errmsg_set(&advice,
                    "If it is the only and newest copy, stop the node, delete BOOT%s in its data "
                    "directory and start it again",
                    node->rollback.is_copied ? " and MEMBERS" : "");
     }
+    node->rollback.waited_ms = now_ms;
     node_healing(node, cause, HEALING_WAITS, "%s. It waits for %.*s. %s.", reasons[cause],
                  (int)names.len, names.at, advice.text);
     if (!is_due(&node->rollback.logged_ms, now_ms, WAIT_LOG_MS)) return;
@@ -368,6 +372,10 @@ static void report(struct node *node, uint64_t now_ms)
     if (node_is_old(node)) cause = HEALING_OLD;
     for (enum healing_cause over = HEALING_BOOT; over <= HEALING_OLD; over++) {
         enum healing_step step = node->healings.of[over].step;
+        /* A mere wait has repaired nothing, so only the timelines keep it. */
+        if (over != HEALING_OLD && step == HEALING_DONE &&
+            now_ms - node->rollback.waited_ms > HEARTBEAT_AWAY_MS)
+            node_healing(node, over, HEALING_NONE, "%s", "");
         if (over == cause || step == HEALING_NONE || step == HEALING_DONE) continue;
         node_healing(node, over, HEALING_DONE, "%s",
                      over == HEALING_OLD ? "Its data was an older copy, and it has caught up."

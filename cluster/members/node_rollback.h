@@ -33,6 +33,7 @@ struct rollback { /* only node_rollback.c changes it; times are clock_ms */
     uint64_t since_ms;   /* when step 1 began */
     struct progress_mark forgotten; /* the most that others have recalled beyond this log */
     uint64_t logged_ms;
+    uint64_t waited_ms; /* when it last reported a wait */
 };
 
 /* Call it before raft starts. */
