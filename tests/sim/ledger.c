@@ -161,6 +161,8 @@ static void follow_clone(const struct computer *clone)
     for (unsigned i = 0; i < simulation->count; i++) {
         struct computer *original = &simulation->computers[i];
         if (original == clone || strcmp(original->name, clone->name) != 0) continue;
+        /* If both are at new addresses, either may be refused as the copy. */
+        if (original->has_moved) original->is_odd = true;
         if (ledger_held(clone) <= ledger_held(original) &&
             clone->disk.log.term <= original->disk.log.term)
             continue;

@@ -20,7 +20,7 @@
     X(MAJORITY_LOST, "stop: half of the voters or more had no usable data")                     \
     X(WAIT_UNANSWERED, "stop: a node waited for a lost voter, after a move or without healing") \
     X(OLD_ONLY_VOTER, "stop: a stand-by knew that the only voter had an older disk")            \
-    X(NEW_ADDRESS, "commands: a node lost data and changed its address at once")
+    X(NEW_ADDRESS, "commands: a node had a new address, and lost data or had a clone")
 
 #define EXCEPTION_ENUM(name, words) name,
 enum exception { NO_EXCEPTION, EXCEPTION_TABLE(EXCEPTION_ENUM) EXCEPTIONS };
