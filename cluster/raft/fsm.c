@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "chat/ts.h"
 #include "cluster/formats.h"
 
 struct fsm_waiting {
@@ -337,12 +338,27 @@ static void fill_gap(struct fsm *fsm)
     fsm_drain(fsm);
 }
 
+/* The log's next event follows from the goal's digest and time, which a placeholder may lack. */
+static struct shared *copy_event(const struct fsm *fsm, struct slice bytes)
+{
+    struct event event;
+    const struct chat *chat = fsm->chat;
+    bool is_last = chat->number + 1 == fsm->goal.number;
+    if (!is_last || event_decode(&event, bytes, NULL) != 0 || !event.is_unreadable)
+        return shared_copy(bytes);
+    event.digest = fsm->goal.digest;
+    event.at_ms = fsm->goal.at_ms;
+    event.ts_offset = 0;
+    ts_assign(&event, ts_lowest(chat->next_ts_us, chat->at_ms, event.at_ms));
+    return event_encode(&event);
+}
+
 int fsm_backfill(struct fsm *fsm, struct slice bytes, struct errmsg *errmsg)
 {
     struct event event;
     if (!fsm->has_gap || fsm->is_filled)
         return errmsg_fail(errmsg, ERR_DATA, "no events are missing");
-    struct shared *copy = shared_copy(bytes);
+    struct shared *copy = copy_event(fsm, bytes);
     int rv = event_decode(&event, shared_slice(copy), errmsg);
     if (rv == 0) rv = chat_take(fsm->chat, &event, errmsg);
     if (rv == 0) {

@@ -43,8 +43,7 @@ static bool keep(void *owner, const struct event *event, struct slice bytes)
 {
     struct read *read = owner;
     bool is_full = read->body.len - BACKFILL_HEAD_SIZE + 4 + bytes.len > read->bytes;
-    /* An erased placeholder lacks no text. But the receiver needs the digest of the last event. */
-    if (awaits_copy(event) || (event->is_unreadable && event->number == read->up_to)) return false;
+    (void)event;
     if (is_full && read->head.count > 0) return false;
     wire_put(&read->body, bytes.len, 4);
     buf_add(&read->body, bytes);
@@ -62,7 +61,7 @@ static int read_events(struct read *read)
     read->head.last = meta.number;
     if (read->from <= up_to) {
         rv = event_reader_from(reader, read->from, up_to - read->from + 1, keep, read);
-        if (rv == 0 || rv == ERR_UNREADABLE) rv = read->head.count == 0 ? ERR_UNREADABLE : 0;
+        if (rv == ERR_UNREADABLE && read->head.count > 0) rv = 0;
     }
     event_reader_close(reader);
     return rv;
@@ -113,19 +112,16 @@ static void respond(struct backfill_read *reads, struct read *read)
         reply(reads, read->peer, read->request, buf_slice(&read->body));
         return;
     }
-    uint64_t damaged_at = head->from + head->count;
     if (read->status == 0) {
         head->status = BACKFILL_NONE;
-    } else if (read->status == ERR_UNREADABLE) {
+    } else if (read->status == ERR_UNREADABLE || read->status == ERR_DATA) {
         head->status = BACKFILL_DAMAGED;
     } else {
-        head->status = read->status == ERR_DATA ? BACKFILL_DAMAGED : BACKFILL_BUSY;
+        head->status = BACKFILL_BUSY;
         log_error("events cannot be read for another node", "number=%" PRIu64 " reason=\"%s\"",
-                  damaged_at, err_words(read->status));
+                  head->from + head->count, err_words(read->status));
     }
     reply_without_events(reads, read->peer, read->request, head);
-    if (read->status != ERR_DATA) return;
-    reads->handler.on_damaged(reads->handler.owner, damaged_at);
 }
 
 static void on_read(uv_work_t *work, int status)

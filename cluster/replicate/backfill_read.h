@@ -2,8 +2,8 @@
  * thread never waits for the disk.
  *
  * There is one read at a time for each peer, and at most BACKFILL_READS_MAX in all. Further
- * requests are answered BUSY. If an event cannot be read, the response is DAMAGED. on_damaged
- * follows, unless the store can mend the event (store/mend.h).
+ * requests are answered BUSY. If an event cannot be read, the response is DAMAGED. The store
+ * itself reports the damage. A placeholder (store/mend.h) is sent like any event.
  */
 #pragma once
 #include <uv.h>
@@ -17,7 +17,6 @@ struct backfill_read_handler {
     void *owner;
     /* Sends the body of an RPC_EVENTS, which is borrowed. */
     void (*reply)(void *owner, uint64_t peer, uint64_t request, struct slice body);
-    void (*on_damaged)(void *owner, uint64_t number);
 };
 
 struct backfill_read;

@@ -133,13 +133,6 @@ static void reply(void *owner, uint64_t peer, uint64_t request, struct slice bod
     rpc_send(node->links, peer, RPC_EVENTS, request, body);
 }
 
-static void on_damaged(void *owner, uint64_t number)
-{
-    struct node *node = owner;
-    node_damaged(node, "event %" PRIu64 " of the history in %s cannot be read", number,
-                 node->options.dir->path);
-}
-
 int node_on_events_ask(struct node *node, const struct rpc_frame *frame)
 {
     return backfill_read_ask(node->gap.reader, frame->peer, frame->id, frame->body);
@@ -155,9 +148,9 @@ void node_gap_start(struct node *node)
                                                                   .on_event = on_event,
                                                                   .on_chunk = on_chunk,
                                                                   .on_shunned = on_shunned});
-    node->gap.reader = backfill_read_new(
-        node->options.loop, node->options.store,
-        &(struct backfill_read_handler){.owner = node, .reply = reply, .on_damaged = on_damaged});
+    node->gap.reader =
+        backfill_read_new(node->options.loop, node->options.store,
+                          &(struct backfill_read_handler){.owner = node, .reply = reply});
 }
 
 void node_gap_stop(struct node *node, void (*on_stopped)(void *owner))

@@ -39,7 +39,6 @@ static void write_event(struct node *node, struct shared *copy)
     struct mending mending = node->mender.mending;
     mending.copy = copy;
     node->mender.is_writing = true;
-    node->mender.has_copy = copy != NULL;
     node->options.handler.on_mend(node->options.handler.owner, &mending);
 }
 
@@ -75,8 +74,10 @@ static void turn_to_next_flaw(struct node *node)
     mender->asked = mender->lacking = 0;
     uint64_t last = flaw->number;
     *flaw = event_store_next_flaw(node->options.store, last);
-    mender->due_ms = flaw->number == 0 && last != 0 ? clock_ms() + ROUND_PAUSE_MS : 0;
-    if (flaw->number == 0 && mender->must_restart) node_restart(node);
+    bool ends_round = flaw->number == 0 && last != 0;
+    mender->due_ms = ends_round ? clock_ms() + ROUND_PAUSE_MS : 0;
+    /* Caches and read models still have a placeholder that a copy has replaced. */
+    if (ends_round && event_store_must_rebuild(node->options.store)) node_restart(node);
 }
 
 void node_mend_tick(struct node *node, uint64_t now_ms)
@@ -123,6 +124,5 @@ void node_mended(struct node *node, int status)
                    "copy. Take it from a backup: livetea verify --backup FILE",
                    mender->mending.flaw.number, node->options.dir->path);
     }
-    mender->must_restart |= status == 0 && mender->has_copy && mender->mending.flaw.has_placeholder;
     turn_to_next_flaw(node);
 }

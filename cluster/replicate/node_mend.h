@@ -14,13 +14,11 @@ struct node;
 struct mender {             /* only node_mend.c changes it */
     struct mending mending; /* its flaw has the number 0 between rounds */
     bool is_writing;        /* the event store has `mending` */
-    bool has_copy;          /* the event store got a copy with `mending` */
     size_t asked, lacking;  /* members that were tried for this flaw, and those without a copy */
     uint64_t peer;          /* the member whose response is awaited; 0: none */
     uint64_t requests;      /* sent so far */
     uint64_t due_ms;        /* the deadline of that response, or the start of the next round */
     uint64_t reported;      /* the event that the last report has named; 0: none is damaged */
-    bool must_restart;      /* caches and read models have a placeholder that was replaced */
 };
 
 void node_mend_tick(struct node *node, uint64_t now_ms);

@@ -525,7 +525,7 @@ static void make_event(struct chat *chat, const struct command *command, uint64_
     event->version = command->format == FORMAT_NAMED_VERSION && !may_be_v3(event) ? FORMAT_SALTED
                                                                                   : command->format;
     if (is_message(event)) event->run = run_of(room, event);
-    ts_assign(event, chat->next_ts_us);
+    ts_assign(event, ts_lowest(chat->next_ts_us, chat->at_ms, event->at_ms));
     event_digest(&event->digest, &chat->digest, event);
     take_up(chat, event);
 }

@@ -27,6 +27,15 @@ static inline int64_t ts_after(const struct event *event)
     return ts_of(event) + is_message(event);
 }
 
+/* The lowest ts for an event at `at_ms`, if it was `next_us` after the last event, at `last_ms`.
+ * While a wrong date keeps it ahead, it rises by one each millisecond. That leaves room for the
+ * messages that a merge puts in between. */
+static inline int64_t ts_lowest(int64_t next_us, int64_t last_ms, int64_t at_ms)
+{
+    bool is_ahead = next_us > at_ms * 1000 + TS_PER_SECOND;
+    return is_ahead && at_ms > last_ms ? next_us + (at_ms - last_ms) : next_us;
+}
+
 /* Gives a new event the ts of its time, or `lowest_us` if that is higher. */
 static inline void ts_assign(struct event *event, int64_t lowest_us)
 {

@@ -46,7 +46,6 @@ struct verify {
     struct event_store *store;
     struct event_meta meta;
     struct flaw flaw; /* the first one */
-    uint64_t placeholders;
     struct data_files files;
     bool is_bad[PARTS];
     bool is_derived_bad, has_failed;
@@ -202,7 +201,6 @@ static void look_at_history(struct verify *verify)
         rv = event_store_verify(verify->store, progress_tell, &progress, &damage, &errmsg);
         progress_end(&progress);
     }
-    verify->placeholders = damage.placeholders;
     if (verify->store != NULL) (void)event_store_flaws(verify->store, &verify->flaw);
     if (rv != 0) {
         verify->is_derived_bad = damage.is_derived;
@@ -293,9 +291,10 @@ static void look_at_counts(struct verify *verify)
     struct projections projections;
     data_dir_path(&verify->dir, CHECKPOINT_FILE, path, sizeof path);
     projections_init(&projections);
+    /* The node may have counted a message before a placeholder replaced it. */
     if (verify->must_rebuild)
         rebuild_counts(verify, &projections, path);
-    else if (verify->placeholders == 0) /* the node may have counted the messages themselves */
+    else if (event_store_next_flaw(verify->store, 0).number == 0)
         check_counts(verify, &projections, path);
     projections_close(&projections);
 }

@@ -9,13 +9,6 @@
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
 
-struct event_reader {
-    struct event_store *store;
-    MDB_txn *txn;
-    bool open;       /* between begin and end */
-    uint64_t number; /* of the last event at event_reader_begin */
-};
-
 /* Reads the event that a row of another table points to, so it must exist. */
 static int event_of_row(const struct event_store *store, MDB_txn *txn, const MDB_val *data,
                         struct event *event, struct slice *bytes)
@@ -366,12 +359,9 @@ static int read_rooms(struct event_reader *reader, room_fn on_room, void *owner)
 
 /* ---- reporting damage ---- */
 
-/* Reports damage to the store's owner before the reader gets the error. */
 static int report(const struct event_reader *reader, int rv, const char *what)
 {
-    const struct event_store *store = reader->store;
-    if (rv == ERR_DATA && store->on_damage != NULL) store->on_damage(store->damage_owner, what);
-    return rv;
+    return report_damage(reader->store, rv, what);
 }
 
 int event_reader_begin(struct event_reader *reader, struct event_meta *meta)

@@ -532,7 +532,5 @@ int event_store_append(struct event_store *store, const struct event_append *app
     int rv = try_append(store, append, errmsg);
     while (event_store_must_retry(store))
         rv = try_append(store, append, errmsg);
-    if (rv == ERR_DATA && store->on_damage != NULL && errmsg != NULL)
-        store->on_damage(store->damage_owner, errmsg->text);
-    return rv;
+    return errmsg == NULL ? rv : report_damage(store, rv, errmsg->text);
 }

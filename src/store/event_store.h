@@ -110,9 +110,8 @@ bool event_store_mark_log(const struct event_store *store, uint64_t raft_durable
 int event_store_rebind(struct event_store *store, const uint8_t cluster[16], struct errmsg *errmsg);
 
 struct event_store_damage {
-    uint64_t number;       /* of the first damaged event; 0 = no single event is damaged */
-    bool is_derived;       /* event_store_rebuild can repair it */
-    uint64_t placeholders; /* in a sound store, including erased ones (mend.h) */
+    uint64_t number; /* of the first damaged event; 0 = no single event is damaged */
+    bool is_derived; /* event_store_rebuild can repair it */
 };
 
 typedef void (*event_store_progress_fn)(void *owner, uint64_t number, uint64_t of);

@@ -42,6 +42,13 @@ static_assert(STREAM_KEY_MAX <= 511, "LMDB's longest key");
 
 enum { FLAW_MET = MDB_KEYEXIST - 1 }; /* ERR_UNREADABLE among LMDB's codes */
 
+struct event_reader {
+    struct event_store *store;
+    MDB_txn *txn;
+    bool open;       /* between begin and end */
+    uint64_t number; /* of the last event at event_reader_begin */
+};
+
 struct flaws {
     pthread_mutex_t mutex;
     size_t count;
@@ -166,9 +173,16 @@ int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t numbe
 void flaw_review(const struct event_store *store, uint64_t number, bool needs_copy);
 /* In placeholder.c. Returns 0, ERR_DATA, or ERR_UNREADABLE if the event is not a message. */
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
-                     struct shared **bytes);
+                     struct event *message);
 /* In event_reader.c. Reads an event and its rows, only to find damage. */
 void event_reader_check(struct event_reader *reader, uint64_t number);
+
+/* Reports ERR_DATA to the store's owner, before the caller gets it. Returns `rv`. */
+static inline int report_damage(const struct event_store *store, int rv, const char *what)
+{
+    if (rv == ERR_DATA && store->on_damage != NULL) store->on_damage(store->damage_owner, what);
+    return rv;
+}
 
 /* ---- rows ---- */
 

@@ -81,32 +81,17 @@ static bool restore_event(void *owner, const struct event *event, struct slice b
     return true;
 }
 
-/* A placeholder has all that the chat needs of a message. */
-static int restore_flawed(const struct event_store *store, struct chat *chat, uint64_t number)
-{
-    struct shared *bytes = NULL;
-    struct event event;
-    MDB_txn *txn = NULL;
-    int rv = code_of(mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn));
-    if (rv != 0) return rv;
-    rv = placeholder_make(store, txn, number, &bytes);
-    mdb_txn_abort(txn);
-    if (rv == 0 && event_decode(&event, shared_slice(bytes), NULL) != 0) rv = ERR_DATA;
-    if (rv == 0) chat_restore_event(chat, &event);
-    shared_unref(bytes);
-    return rv;
-}
-
-static int restore_window(const struct event_store *store, struct event_reader *reader,
-                          struct chat *chat, uint64_t number)
+static int restore_window(struct event_reader *reader, struct chat *chat, uint64_t number)
 {
     size_t events_max = chat->window.events_max;
     uint64_t first = number > events_max ? number - events_max + 1 : 1;
     int rv = event_reader_from(reader, first, events_max, restore_event, chat);
-    while (rv == ERR_UNREADABLE) {
+    while (rv == ERR_UNREADABLE) { /* a placeholder has all that the chat needs of a message */
+        struct event event;
         uint64_t flawed = chat->window.last < first ? first : chat->window.last + 1;
-        rv = restore_flawed(store, chat, flawed);
+        rv = placeholder_make(reader->store, reader->txn, flawed, &event);
         if (rv != 0) return rv;
+        chat_restore_event(chat, &event);
         rv = event_reader_from(reader, flawed + 1, events_max, restore_event, chat);
     }
     if (rv == 0 && number > 0 && chat->window.last != number) rv = ERR_DATA;
@@ -136,7 +121,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     if (rv == 0) rv = event_reader_deletions(reader, &chat->deletions);
     if (rv == 0) rv = event_reader_settings(reader, &chat->last_settings, &(struct slice){0});
     if (rv == 0) chat->set_back_ms = set_backs_total_ms(event_reader_set_backs(reader));
-    if (rv == 0) rv = restore_window(store, reader, chat, marks.number);
+    if (rv == 0) rv = restore_window(reader, chat, marks.number);
     if (rv == 0) rv = restore_last_messages(reader, chat);
     if (rv == 0) chat_restore(chat, marks.number, marks.index, marks.at_ms, &marks.digest);
     event_reader_close(reader);

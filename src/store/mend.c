@@ -43,7 +43,8 @@ static bool fits(const struct event_store *store, MDB_txn *txn, const struct eve
     if (number > 1 && event_get(store, txn, number - 1, &before, NULL) != 0)
         before.digest = digest_unknown();
     if (!event_follows(copy, &before.digest)) return false;
-    if (number == store->marks.number) return digests_agree(&copy->digest, &store->marks.digest);
+    if (number == store->marks.number)
+        return memcmp(&copy->digest, &store->marks.digest, sizeof copy->digest) == 0;
     return event_get(store, txn, number + 1, &after, NULL) != 0 ||
            event_follows(&after, &copy->digest);
 }
@@ -61,45 +62,46 @@ static bool is_purged(const struct event_store *store, MDB_txn *txn, const struc
     return false;
 }
 
-/* Checks the copy, and sets `bytes` to what may be stored of it. */
-static int take_copy(const struct event_store *store, MDB_txn *txn, const struct mending *mending,
-                     struct shared **bytes)
+/* For these kinds, the message's row shows whether the body was erased. */
+static bool has_row(const struct event *event)
 {
-    struct event copy;
-    struct changes changes = {.is_removed = false};
-    bool is_level = mending->source_last >= mending->flaw.last;
-    if (event_decode(&copy, shared_slice(mending->copy), NULL) != 0 || copy.is_unreadable ||
-        copy.number != mending->flaw.number || !fits(store, txn, &copy))
-        return ERR_DENIED;
-    if (is_message(&copy) || copy.kind == EVENT_MESSAGE_EDITED) {
-        if (stream_row_read(store, txn, copy.room, copy.seq, &changes) == 0) return ERR_DATA;
-    } else if (is_erasable(&copy) && !copy.is_erased && !is_level) {
-        return ERR_BUSY;
-    }
-    bool is_gone = changes.is_removed || event_is_hidden(store, txn, &copy) ||
-                   (mending->flaw.has_placeholder && !is_level && is_purged(store, txn, &copy));
-    *bytes = is_gone ? event_erase(&copy) : shared_ref(mending->copy);
-    return 0;
+    return is_message(event) || event->kind == EVENT_MESSAGE_EDITED;
 }
 
-/* Returns LMDB's code. */
-static int put_event(const struct event_store *store, MDB_txn *txn, const struct shared *bytes)
+static int take_copy(const struct event_store *store, MDB_txn *txn, const struct mending *mending,
+                     struct event *copy)
 {
-    struct event event;
-    if (event_decode(&event, shared_slice(bytes), NULL) != 0) return MDB_CORRUPTED;
-    MDB_val key = val_of(&event.number, sizeof event.number);
+    if (event_decode(copy, shared_slice(mending->copy), NULL) != 0 || copy->is_unreadable ||
+        copy->number != mending->flaw.number || !fits(store, txn, copy))
+        return ERR_DENIED;
+    bool may_be_erased = !has_row(copy) && is_erasable(copy) && !copy->is_erased;
+    return may_be_erased && mending->source_last < mending->flaw.last ? ERR_BUSY : 0;
+}
+
+/* Stores a copy or a placeholder, without its body if that is gone. Returns LMDB's code. */
+static int put_event(const struct event_store *store, MDB_txn *txn, const struct mending *mending,
+                     const struct event *event)
+{
+    struct changes changes = {.is_removed = false};
+    if (has_row(event) && stream_row_read(store, txn, event->room, event->seq, &changes) == 0)
+        return MDB_CORRUPTED;
+    bool is_hidden = event_is_hidden(store, txn, event);
+    bool is_gone = changes.is_removed || is_hidden;
+    if (!is_gone && mending->flaw.has_placeholder && mending->source_last < mending->flaw.last)
+        is_gone = is_purged(store, txn, event);
+    struct shared *bytes = is_gone ? event_erase(event) : event_encode(event);
+    MDB_val key = val_of(&event->number, sizeof event->number);
     MDB_val data = val_of(bytes->bytes, bytes->len);
     int rv = mdb_put(txn, store->events, &key, &data, 0);
+    shared_unref(bytes);
     /* The wipe skips an erased edit, whose text may still be in its message's row. */
-    bool is_hidden = rv == 0 && event_is_hidden(store, txn, &event);
-    return is_hidden ? event_erase_hidden(store, txn, &event) : rv;
+    return rv == 0 && is_hidden && is_change(event) ? event_erase_hidden(store, txn, event) : rv;
 }
 
 int event_store_mend(struct event_store *store, const struct mending *mending,
                      struct errmsg *errmsg)
 {
-    struct event old;
-    struct shared *bytes = NULL;
+    struct event old, next = {.number = 0};
     MDB_txn *txn = NULL;
     uint64_t number = mending->flaw.number;
     int rv = event_store_begin(store, &txn, errmsg);
@@ -107,22 +109,19 @@ int event_store_mend(struct event_store *store, const struct mending *mending,
     rv = event_get(store, txn, number, &old, NULL);
     bool has_placeholder = rv == 0 && old.is_unreadable;
     if (mending->copy != NULL && (rv == ERR_UNREADABLE || has_placeholder))
-        rv = take_copy(store, txn, mending, &bytes);
+        rv = take_copy(store, txn, mending, &next);
     else if (rv == ERR_UNREADABLE)
-        rv = placeholder_make(store, txn, number, &bytes);
-    if (bytes == NULL) {
+        rv = placeholder_make(store, txn, number, &next);
+    if (rv != 0 || next.number == 0) {
         mdb_txn_abort(txn);
         if (rv == ERR_DATA) (void)damaged(errmsg, "the rows of a damaged event cannot be read");
     } else {
-        rv = put_event(store, txn, bytes);
+        rv = put_event(store, txn, mending, &next);
         if (rv == 0 && has_placeholder) rv = derived_put(store, txn, 0);
-        rv = event_store_finish(store, txn, rv, "replace an event", bytes->len, errmsg);
+        rv = event_store_finish(store, txn, rv, "replace an event", next.body.len, errmsg);
     }
-    shared_unref(bytes);
     flaw_review(store, number, rv == ERR_UNREADABLE);
-    if (rv == ERR_DATA && store->on_damage != NULL)
-        store->on_damage(store->damage_owner, errmsg->text);
-    return rv;
+    return report_damage(store, rv, "a damaged event cannot be replaced");
 }
 
 int event_store_salvage(struct event_store *store, struct errmsg *errmsg)

@@ -94,36 +94,35 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
     if (message->thread != 0) message->version = FORMAT_NAMED_VERSION;
     if (before.version > FORMAT_NAMED_VERSION) message->version = before.version;
     message->salt.is_set = message->version != 0;
-    ts_assign(message, ts_after(&before));
+    ts_assign(message, ts_lowest(ts_after(&before), before.at_ms, message->at_ms));
 }
 
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
-                     struct shared **bytes)
+                     struct event *message)
 {
     MDB_val key, id;
     struct changes changes;
     struct event edit;
     if (!find_key(txn, store->streams, number, &key)) return ERR_UNREADABLE;
     if (key.mv_size <= 1 + 8 || key.mv_size > STREAM_KEY_MAX) return ERR_DATA;
-    struct event message = {.kind = EVENT_MESSAGE_SENT,
-                            .is_unreadable = true,
-                            .number = number,
-                            .room = slice_make(key.mv_data, key.mv_size - 1 - 8),
-                            .seq = stream_key_seq(&key),
-                            .sender = slice_of("Unknown"),
-                            .sender_id = sender_id_unknown(),
-                            .body = slice_of("This message is unreadable."),
-                            .digest = digest_unknown()};
-    if (!find_key(txn, store->commands, number, &id) || id.mv_size != sizeof message.id ||
-        message.seq == 0 || message.seq > number ||
-        stream_row_read(store, txn, message.room, message.seq, &changes) != number)
+    *message = (struct event){.kind = EVENT_MESSAGE_SENT,
+                              .is_unreadable = true,
+                              .number = number,
+                              .room = slice_make(key.mv_data, key.mv_size - 1 - 8),
+                              .seq = stream_key_seq(&key),
+                              .sender = slice_of("Unknown"),
+                              .sender_id = sender_id_unknown(),
+                              .body = slice_of("This message is unreadable."),
+                              .digest = digest_unknown()};
+    if (!find_key(txn, store->commands, number, &id) || id.mv_size != sizeof message->id ||
+        message->seq == 0 || message->seq > number ||
+        stream_row_read(store, txn, message->room, message->seq, &changes) != number)
         return ERR_DATA;
-    memcpy(&message.id, id.mv_data, sizeof message.id);
+    memcpy(&message->id, id.mv_data, sizeof message->id);
     if (changes.edits_count > 0 &&
         event_get(store, txn, changes_edit(&changes, 0), &edit, NULL) == 0)
-        message.sender_id = edit.sender_id;
-    find_thread(store, txn, &message, changes.is_removed);
-    place(store, txn, &message, &changes);
-    *bytes = changes.is_removed ? event_erase(&message) : event_encode(&message);
+        message->sender_id = edit.sender_id;
+    find_thread(store, txn, message, changes.is_removed);
+    place(store, txn, message, &changes);
     return 0;
 }

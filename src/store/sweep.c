@@ -174,7 +174,7 @@ static void review_event(struct reading *reading, uint64_t number, struct slice 
         if (reading->rv == 0 && event.kind == EVENT_PURGE_BEGAN) note_purge(review, &event);
         return;
     }
-    if (event_peek_files(bytes).len == 0 || event_peek_body(bytes).len > 0) return;
+    if (event_peek_files(bytes).len == 0 && event_peek_body(bytes).len == 0) return;
     uint64_t purge = find_purge(review, event_peek_sender_id(bytes));
     int rv =
         purge == 0 ? ERR_NOT_FOUND : event_reader_message(reading->reader, number, &event, NULL);

@@ -29,8 +29,9 @@ struct sweep {           /* begins as zeros */
 int sweep_expired(struct sweep *sweep, struct event_reader *reader, int64_t now_ms);
 int sweep_purge(struct sweep *sweep, struct event_reader *reader);
 
-/* Release 0.3.0 ends a purge without removing the messages that have only files. A review reads the
- * history backwards, so it meets each purge before the messages that the purge covers. */
+/* Release 0.3.0 ends a purge without removing the messages that have only files. A purge also
+ * misses a message that was unreadable at the time (mend.h). A review reads the history backwards,
+ * so it meets each purge before the messages that the purge covers. */
 struct review {           /* begins as zeros */
     uint64_t done;        /* purges up to this event have missed nothing that is not a chore yet */
     uint64_t from;        /* the newest event of the review that is under way; 0 = none is */

@@ -38,7 +38,6 @@ static int check_event(struct event_walk *walk, const MDB_val *key, const MDB_va
         (void)event_of_value(walk->store, walk->txn, number, slice_of_val(data), &event);
     if (rv != 0 || chat_take(walk->chat, &event, &why) != 0)
         return bad_event(walk->damage, number, errmsg, why.text);
-    walk->damage->placeholders += event.is_unreadable;
     return walk->on_event == NULL ? 0 : walk->on_event(walk->owner, &event, errmsg);
 }
 

@@ -447,7 +447,5 @@ static int next_step(struct wipe *wipe, struct event_store *store, struct errmsg
 int wipe_step(struct wipe *wipe, struct event_store *store, struct errmsg *errmsg)
 {
     int rv = next_step(wipe, store, errmsg);
-    if (rv == ERR_DATA && store->on_damage != NULL)
-        store->on_damage(store->damage_owner, "its file cannot be read to the end");
-    return rv;
+    return report_damage(store, rv, "its file cannot be read to the end");
 }

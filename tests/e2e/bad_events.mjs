@@ -158,6 +158,29 @@ test('unreadable messages can be deleted for good, and the server can grow', lim
   }
 });
 
+test('a new node gets a placeholder, and later its message', limit, async t => {
+  const { cluster, node, backup } = await begin(t, 1);
+  await node.stop();
+  await ends(run(['recover', '--data-dir', node.dataDir, '--yes'])); // the log begins after them
+  await node.start().ready();
+  await node.post('tea', 'today');
+  await ends(cluster.cli(['backup', backup]));
+  for (const word of [words[1], words[3]]) flip(node, word);
+  const expected = [words[0], unreadable, words[2], unreadable, 'today'];
+  await until('both are unreadable', async () => `${await texts(node)}` === `${expected}`);
+  const second = await cluster.startNode();
+  await ends(cluster.cli(['members', 'add', `${second.name}=${second.address}`]));
+  await second.ready();
+  await cluster.level();
+  assert.deepEqual(await texts(second), expected);
+
+  await node.stop();
+  await ends(verify(node, '--backup', backup));
+  await node.start().ready();
+  await until('it has them', async () => !(await texts(second)).includes(unreadable));
+  assert.deepEqual(await second.events(), await node.events());
+});
+
 test('a single server rebuilds its tables, but exits for another kind of event', limit, async t => {
   const { cluster, node, numbers, backup } = await begin(t, 1);
   const key = 'tea\0\0\0\0\0\0\0\0\x02'; // of the second message's row

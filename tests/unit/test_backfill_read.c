@@ -36,8 +36,7 @@ struct world {
     struct backfill_read *reads;
     struct reply replies[REPLIES_MAX];
     size_t replies_count;
-    uint64_t reached;    /* events up to here came, one after the other, as they are stored */
-    uint64_t damaged_at; /* as on_damaged told; 0 = not */
+    uint64_t reached; /* events up to here came, one after the other, as they are stored */
     bool is_stopped;
 };
 
@@ -48,7 +47,6 @@ static void on_reply(void *owner, uint64_t peer, uint64_t request, struct slice 
     struct world *world = owner;
     struct slice events;
     assert_true(world->replies_count < REPLIES_MAX);
-    assert_int_equal(world->damaged_at, 0);
     struct reply *reply = &world->replies[world->replies_count++];
     *reply = (struct reply){.peer = peer, .request = request, .body_len = body.len};
     assert_int_equal(backfill_head_decode(&reply->head, body, &events), 0);
@@ -59,12 +57,6 @@ static void on_reply(void *owner, uint64_t peer, uint64_t request, struct slice 
         if (number == world->reached + 1) world->reached = number;
     }
     assert_int_equal(events.len, 0);
-}
-
-static void on_damaged(void *owner, uint64_t number)
-{
-    struct world *world = owner;
-    world->damaged_at = number;
 }
 
 static void on_stopped(void *owner)
@@ -85,8 +77,7 @@ static void open_reads(struct world *world)
 {
     world->reads =
         backfill_read_new(&world->loop, world->store,
-                          &(struct backfill_read_handler){
-                              .owner = world, .reply = on_reply, .on_damaged = on_damaged});
+                          &(struct backfill_read_handler){.owner = world, .reply = on_reply});
 }
 
 static int start(void **state)
@@ -308,14 +299,11 @@ static void a_damaged_event_is_never_given_away(void **state)
     spoilt_history(world, "message 17.");
     assert_int_equal(ask(world, 18, 30, BACKFILL_CHUNK_BYTES)->head.status, BACKFILL_OK);
     assert_int_equal(ask(world, 1, 16, BACKFILL_CHUNK_BYTES)->head.status, BACKFILL_OK);
-    assert_int_equal(world->damaged_at, 0);
 
-    /* on_reply sees that the answer goes out before the node is told. */
     const struct reply *reply = ask(world, 1, 30, BACKFILL_CHUNK_BYTES);
     assert_int_equal(reply->head.status, BACKFILL_DAMAGED);
     assert_int_equal(reply->head.count, 0);
     assert_int_equal(reply->body_len, BACKFILL_HEAD_SIZE);
-    assert_int_equal(world->damaged_at, 17);
 }
 
 /* ---- stopping ---- */

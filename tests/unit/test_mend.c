@@ -3,6 +3,7 @@
 #include "damaged_store.h"
 #include "store/mend.h"
 #include "store/read_all.h"
+#include "store/sweep.h"
 
 static void open_healing(struct fixture *fixture)
 {
@@ -57,7 +58,7 @@ static size_t flaws(const struct fixture *fixture)
 static void act(struct fixture *fixture, struct command command)
 {
     uint64_t number = fixture->count + 1;
-    command.room = slice_of("tea");
+    command.room = slice_from(is_roomless_kind(command.kind) ? "" : "tea");
     command.sender = slice_of("Maja");
     command.id = id_of(number);
     command.unseen_up_to = number - 1;
@@ -195,6 +196,23 @@ static void a_copy_after_the_removal_of_a_placeholder_is_erased(void **state)
     check_sound(fixture);
 }
 
+/* The leader had a placeholder during the purge, so the peer still has the text. */
+static void a_review_removes_the_copy_that_a_purge_has_missed(void **state)
+{
+    static struct sweep sweep;
+    struct review review = {.done = 0};
+    struct fixture *fixture = talk(state);
+    act(fixture, (struct command){.kind = EVENT_PURGE_BEGAN,
+                                  .text = slice_of("07000000000000000000000000000000")});
+    act(fixture, (struct command){.kind = EVENT_PURGE_ENDED, .text = slice_of("13")});
+    append(fixture, LAST + 1, 2);
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(sweep_missed(&sweep, &review, reader), 0);
+    event_reader_close(reader);
+    assert_int_equal(sweep.count, 1);
+    assert_int_equal(sweep.chores[0].about, EDITED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -205,6 +223,7 @@ int main(void)
         STORE_TEST(an_old_copy_brings_back_no_text),
         STORE_TEST(a_removal_waits_for_the_copy_and_then_erases_it),
         STORE_TEST(a_copy_after_the_removal_of_a_placeholder_is_erased),
+        STORE_TEST(a_review_removes_the_copy_that_a_purge_has_missed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
