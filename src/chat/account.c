@@ -335,7 +335,8 @@ static void set_times_back(struct account *account, const struct event *event)
             credential->ends_ms -= credential->made_ms - since_ms;
         credential->made_ms = since_ms;
     }
-    if (account->created_ms > now_ms) account->created_ms = since_ms;
+    /* A bot's time is part of the ids of its direct conversations. */
+    if (account->created_ms > now_ms && !account_is_bot(account)) account->created_ms = since_ms;
     if (account->signed_in_ms > now_ms) account->signed_in_ms = since_ms;
     /* A reset must stay later than the links that it has ended. */
     if (account->reset_ms > now_ms) account->reset_ms = now_ms;

@@ -76,7 +76,7 @@ void known_note(struct import *import, const struct event *event)
     case EVENT_PURGE_BEGAN:
         if (slice_to_bytes(event->body, &sender, sizeof sender))
             *table_at(&import->facts[FACT_PURGE], slice_make(&sender, sizeof sender)) =
-                (uint64_t)sent_ms;
+                event->number;
         break;
     case EVENT_TOKEN_SET:
     case EVENT_ACCOUNT_DEACTIVATED: /* only an import deactivates a bot before its first token */

@@ -75,8 +75,8 @@ static void create_accounts(struct import *import)
     writer_enable_accounts(import);
     for (size_t i = 0; i < import->people_count; i++) {
         struct person *person = import->people[i];
-        person->purged_ms =
-            (int64_t)known_fact(import, FACT_PURGE, slice_make(&person->id, sizeof person->id));
+        uint64_t purge = known_fact(import, FACT_PURGE, slice_make(&person->id, sizeof person->id));
+        person->purged_ms = purge == 0 ? 0 : import->past.rows[purge].at_ms;
         if (person->is_known)
             import->report.counts
                 .skipped[person->role == ROLE_BOT ? SKIP_BOT_KNOWN : SKIP_PERSON_KNOWN]++;

@@ -175,6 +175,17 @@ test('no credential is prolonged, and no upload is revived', limit, async t => {
   assert.ok(!(await invites()));
 });
 
+test('a bot from the wrong date keeps its direct conversation', limit, async t => {
+  const chat = await Chat.open(t);
+  await chat.restartAt(400);
+  const { token } = await operate(chat.cluster, 'POST /api/bots', { name: 'poll', read: true });
+  const open = () => must(chat.node, 'POST /api/direct', token, { with: ['kari'] });
+  const before = await open();
+  await chat.restartAt(0);
+  await chat.sayOnTime('tea after');
+  assert.equal((await open()).room, before.room);
+});
+
 for (const days of [40, 400]) {
   test(`a message from ${days} days ahead expires with its neighbours`, limit, async t => {
     const chat = await Chat.open(t);
@@ -186,6 +197,19 @@ for (const days of [40, 400]) {
     await chat.expect(['tea later']);
   });
 }
+
+test('a chat that was founded under a wrong date recovers', limit, async t => {
+  const chat = new Chat();
+  chat.cluster = await Cluster.prepare({ nodes: 1, env: clock.env });
+  t.after(() => chat.cluster.down());
+  async function yearOfMessageIn(year) {
+    await chat.restartAt(Math.round((Date.UTC(year, 6) - Date.now()) / DAY_MS));
+    return new Date((await chat.node.post('lobby', 'tea')).at).getUTCFullYear();
+  }
+  assert.equal(await yearOfMessageIn(2035), 2035);
+  assert.equal(await yearOfMessageIn(2025), 2035); // this program did not exist yet
+  assert.equal(await yearOfMessageIn(2030), 2030);
+});
 
 test('a dead battery sets nothing back, and revives no session', limit, async t => {
   const chat = await Chat.open(t);
@@ -247,6 +271,36 @@ test('backups, exports and merges carry the correction', limit, async t => {
   chat.token = await signIn(chat.node, 'kari');
   await chat.sayOnTime('restored');
   await chat.cli('status');
+});
+
+test('a merge puts messages after the correction, with each ts in order', limit, async t => {
+  const chat = await Chat.open(t),
+    at = name => path.join(chat.cluster.dir, name);
+  async function merge(name, messages) {
+    await chat.cli('backup', at(`${name}.bak`));
+    const slack = writeFolder(at(name), {
+      'users.json': [user('U1', 'nils')],
+      'channels.json': [room('C1', 'lobby', ['U1'])],
+      'lobby/2024-03-04.json': messages,
+    });
+    await chat.replaceData('import', 'slack', slack, '--backup', at(`${name}.bak`));
+  }
+  await merge('first', [message(1, 'U1', 'purged')]);
+  await chat.restartAt(400);
+  await chat.cli('purge', 'nils', '--yes');
+  await until('it is purged', async () => !(await chat.texts()).includes('purged'));
+  await chat.restartAt(0);
+  const seconds = Math.floor((await chat.say('tea after')) / 1000) - start;
+  await chat.restartAt(0.5);
+  await chat.say('tea later');
+  await merge('second', [message(2, 'U1', 'also purged'), message(seconds + 60, 'U1', 'Slack')]);
+
+  const { token } = await operate(chat.cluster, 'POST /api/bots', { name: 'poll', read: true });
+  const { messages } = await must(chat.node, 'GET /api/conversations.history?channel=lobby', token);
+  assert.deepEqual(
+    messages.sort((a, b) => a.ts.localeCompare(b.ts)).map(({ text }) => text),
+    ['tea before', 'tea after', 'Slack', 'tea later'],
+  );
 });
 
 test('in data format 4, the time recovers with finish-upgrade', limit, async t => {
