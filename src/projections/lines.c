@@ -64,6 +64,12 @@ static void remove_message(struct projecting *p, const struct event *message)
 {
     const struct own_row *found =
         find_own(p->tables, p->room.room, short_id(&message->sender_id), message->seq);
+    if (message->is_unreadable) { /* it may have been counted while its sender was known */
+        struct own_row key = {.room = p->room.room};
+        struct tree_range range = tree_range(&p->tables[TABLE_OWN_LINES], &key, 1);
+        while ((found = tree_next(&range)) != NULL && own_bit_of(found, message->seq) == 0)
+            continue;
+    }
     set_line(p, message->seq, false);
     if (found == NULL) return;
     struct own_row row = *found;

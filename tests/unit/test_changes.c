@@ -1131,6 +1131,28 @@ static void a_reply_that_comes_without_its_text_is_not_listed(void **state)
     store_teardown((void **)&copy);
 }
 
+/* Otherwise the sender would have more lines than the room, and a wrong unread count. */
+static void removing_a_placeholder_takes_the_line_of_the_real_sender(void **state)
+{
+    struct projections projections;
+    struct room_id room;
+    struct event message = {.number = 1, .seq = 1, .room = slice_of("tea"), .sender_id = {{7}}};
+    struct event removal = {
+        .kind = EVENT_MESSAGE_REMOVED, .number = 2, .about = 1, .seq = 1, .room = message.room};
+    struct fact fact = {.event = &removal, .about = message};
+    uint64_t sender = short_id(&message.sender_id);
+    (void)state;
+    fact.about.is_unreadable = true;
+    fact.about.sender_id = sender_id_unknown();
+    room_id_of(&room, message.room);
+    projections_init(&projections);
+    projections_apply(&projections, &(struct fact){.event = &message}, NULL);
+    assert_int_equal(lines_count(&projections, short_id(&room), sender, 1), 1);
+    projections_apply(&projections, &fact, NULL);
+    assert_int_equal(lines_count(&projections, short_id(&room), sender, 1), 0);
+    projections_close(&projections);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -1169,6 +1191,7 @@ int main(void)
         STORE_TEST(a_cut_ends_threads_and_pins),
         STORE_TEST(a_copy_from_before_a_cut_has_the_pins_of_that_time),
         STORE_TEST(a_reply_that_comes_without_its_text_is_not_listed),
+        cmocka_unit_test(removing_a_placeholder_takes_the_line_of_the_real_sender),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
