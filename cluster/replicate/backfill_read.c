@@ -89,18 +89,13 @@ static void maybe_stopped(struct backfill_read *reads)
     on_stopped(owner);
 }
 
-static void reply(struct backfill_read *reads, uint64_t peer, uint64_t request, struct slice body)
-{
-    reads->handler.reply(reads->handler.owner, peer, request, body);
-}
-
 static void reply_without_events(struct backfill_read *reads, uint64_t peer, uint64_t request,
                                  const struct backfill_head *head)
 {
     char body[BACKFILL_HEAD_SIZE];
     struct backfill_head bare = {.status = head->status, .from = head->from, .last = head->last};
     backfill_head_encode(body, &bare);
-    reply(reads, peer, request, slice_make(body, sizeof body));
+    reads->handler.reply(reads->handler.owner, peer, request, slice_make(body, sizeof body));
 }
 
 static void respond(struct backfill_read *reads, struct read *read)
@@ -109,7 +104,8 @@ static void respond(struct backfill_read *reads, struct read *read)
     if (read->status == 0 && head->count > 0) {
         backfill_head_encode(read->body.at, head);
         reads->events += head->count;
-        reply(reads, read->peer, read->request, buf_slice(&read->body));
+        reads->handler.reply(reads->handler.owner, read->peer, read->request,
+                             buf_slice(&read->body));
         return;
     }
     if (read->status == 0) {
