@@ -1,6 +1,5 @@
 #include "cluster/members/node_admit.h"
 
-#include <errno.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
@@ -49,7 +48,7 @@ static int64_t now_s(void)
 
 static bool save(const struct node *node)
 {
-    char path[512];
+    struct errmsg errmsg;
     LOCAL_BUF(bytes, FILE_MAX);
     for (size_t i = 0; i < USED_MAX; i++) {
         const struct used *used = &node->admissions->used[i];
@@ -61,10 +60,8 @@ static bool save(const struct node *node)
         wire_put_u32(&bytes, (uint32_t)strlen(used->peer.address));
         buf_add(&bytes, slice_from(used->peer.address));
     }
-    data_dir_path(node->options.dir, "TOKENS", path, sizeof path);
-    bool is_saved =
-        file_replace(path, buf_slice(&bytes)) == 0 && data_dir_sync(node->options.dir, NULL) == 0;
-    if (!is_saved) log_warn("join tokens not saved", "reason=\"%s\"", strerror(errno));
+    bool is_saved = file_save(node->options.dir->path, "TOKENS", buf_slice(&bytes), &errmsg) == 0;
+    if (!is_saved) log_warn("join tokens not saved", "reason=\"%s\"", errmsg.text);
     return is_saved;
 }
 

@@ -1,6 +1,5 @@
 #include "cluster/members/node_members.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -92,15 +91,14 @@ static void load_address(const struct node *node, struct neighbour *other)
 
 static void save_addresses(const struct node *node)
 {
-    char path[512];
+    struct errmsg errmsg;
     LOCAL_BUF(text, ADDRESSES_BYTES_MAX);
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         buf_printf(&text, "%016" PRIx64 " %s=%s\n", other->id, other->name, other->address);
     }
-    data_dir_path(node->options.dir, "ADDRESSES", path, sizeof path);
-    if (file_replace(path, buf_slice(&text)) != 0 || data_dir_sync(node->options.dir, NULL) != 0)
-        log_warn("addresses not saved", "reason=\"%s\"", strerror(errno));
+    if (file_save(node->options.dir->path, "ADDRESSES", buf_slice(&text), &errmsg) != 0)
+        log_warn("addresses not saved", "reason=\"%s\"", errmsg.text);
 }
 
 bool node_met(struct node *node, uint64_t id, const char *self)

@@ -10,7 +10,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/checksum.h"
 #include "base/clock.h"
+#include "base/wire.h"
 
 int file_write(int fd, struct slice bytes)
 {
@@ -90,6 +92,31 @@ int file_replace(const char *path, struct slice text)
     close(fd);
     errno = error;
     return rv;
+}
+
+int file_save(const char *dir, const char *name, struct slice bytes, struct errmsg *errmsg)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s", dir, name);
+    if (file_replace(path, bytes) == 0) return file_sync_directory(dir, errmsg);
+    return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
+}
+
+int file_save_checked(const char *dir, const char *name, struct buf *bytes, struct errmsg *errmsg)
+{
+    wire_put_u32(bytes, crc32c(buf_slice(bytes)));
+    return file_save(dir, name, buf_slice(bytes), errmsg);
+}
+
+int file_load_checked(const char *dir, const char *name, struct buf *out, struct errmsg *errmsg)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s", dir, name);
+    int rv = file_load(path, out, errmsg);
+    if (rv != 0) return rv;
+    if (out->len <= 4) return ERR_DATA;
+    out->len -= 4;
+    return little_load_u32(out->at + out->len) == crc32c(buf_slice(out)) ? 0 : ERR_DATA;
 }
 
 int file_make_directory(const char *path)

@@ -28,6 +28,12 @@ int file_open_own(const char *path, int flags);
  * renames it. Does not follow a link at either name. The caller syncs the directory. Returns 0,
  * or -1 with errno. */
 int file_replace(const char *path, struct slice text);
+/* Replaces DIR/NAME like that, and syncs the directory. Returns 0 or ERR_IO. */
+int file_save(const char *dir, const char *name, struct slice bytes, struct errmsg *errmsg);
+/* The same after it has appended a CRC-32C to `bytes`. */
+int file_save_checked(const char *dir, const char *name, struct buf *bytes, struct errmsg *errmsg);
+/* Fills an empty buffer with such a file, without the CRC. Returns like file_load, or ERR_DATA. */
+int file_load_checked(const char *dir, const char *name, struct buf *out, struct errmsg *errmsg);
 /* Creates a directory with mode 0700 and an owner by the same rule. Returns 0, or -1 with errno. */
 int file_make_directory(const char *path);
 

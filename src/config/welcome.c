@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/checksum.h"
 #include "base/file.h"
 #include "base/wire.h"
 #include "config/settings.h"
@@ -61,15 +60,20 @@ bool welcome_read(struct welcome *welcome, struct slice bytes)
     return !wire.failed;
 }
 
-/* Appends a file of JOINED_DIR, and sets its path. Returns its mtime in ns, or 0 if it is missing.
- * Root does not follow another user's links. */
+/* Root does not follow another user's links. */
+static bool is_foreign(const struct config *config)
+{
+    struct stat info;
+    return geteuid() == 0 && (stat(config->node.data_dir, &info) != 0 || info.st_uid != 0);
+}
+
+/* Appends a file of JOINED_DIR, and sets its path. Returns its mtime in ns, or 0 without it. */
 static uint64_t load_joined(struct buf *out, char path[PATH_MAX], const struct config *config,
                             const char *name)
 {
     struct stat info;
     snprintf(path, PATH_MAX, "%s/" JOINED_DIR "/%s", config->node.data_dir, name);
-    if (geteuid() == 0 && (stat(config->node.data_dir, &info) != 0 || info.st_uid != 0)) return 0;
-    if (stat(path, &info) != 0 || file_load(path, out, NULL) != 0) return 0;
+    if (is_foreign(config) || stat(path, &info) != 0 || file_load(path, out, NULL) != 0) return 0;
     return (uint64_t)info.st_mtim.tv_sec * 1000000000 + (uint64_t)info.st_mtim.tv_nsec;
 }
 
@@ -78,7 +82,6 @@ void welcome_keep_spare(const struct config *config)
     char path[PATH_MAX];
     LOCAL_BUF(spare, SPARE_MAX);
     LOCAL_BUF(old, SPARE_MAX);
-    wire_put_u32(&spare, 0);
     for (int part = WELCOME_SETTINGS; part < WELCOME_PARTS; part++) {
         LOCAL_BUF(text, WELCOME_MAX);
         wire_put_u64(&spare, load_joined(&text, path, config, welcome_names[part]));
@@ -86,10 +89,10 @@ void welcome_keep_spare(const struct config *config)
         wire_put_u32(&spare, (uint32_t)text.len);
         buf_add(&spare, buf_slice(&text));
     }
-    little_store(spare.at, crc32c(slice_skip(buf_slice(&spare), 4)), 4);
-    load_joined(&old, path, config, "spare");
-    if (!slice_equal(buf_slice(&old), buf_slice(&spare)))
-        (void)file_replace(path, buf_slice(&spare));
+    snprintf(path, sizeof path, "%s/" JOINED_DIR, config->node.data_dir);
+    if (file_load_checked(path, "spare", &old, NULL) != 0 ||
+        !slice_equal(buf_slice(&old), buf_slice(&spare)))
+        (void)file_save_checked(path, "spare", &spare, NULL);
 }
 
 bool welcome_restore(const struct config *config, struct slice errors)
@@ -97,10 +100,9 @@ bool welcome_restore(const struct config *config, struct slice errors)
     char path[PATH_MAX];
     bool has_restored = false;
     LOCAL_BUF(spare, SPARE_MAX);
-    if (load_joined(&spare, path, config, "spare") == 0) return false;
+    snprintf(path, sizeof path, "%s/" JOINED_DIR, config->node.data_dir);
+    if (is_foreign(config) || file_load_checked(path, "spare", &spare, NULL) != 0) return false;
     struct wire wire = wire_of(buf_slice(&spare));
-    uint32_t checksum = wire_get_u32(&wire);
-    if (checksum != crc32c(wire.rest)) return false;
     for (int part = WELCOME_SETTINGS; part < WELCOME_PARTS; part++) {
         LOCAL_BUF(text, WELCOME_MAX);
         bool is_edited =

@@ -28,7 +28,7 @@ bool welcome_read(struct welcome *welcome, struct slice bytes);
 /* No other node can supply the files in JOINED_DIR again. So a node keeps those that it has started
  * with in the file `spare` there:
  *
- *   CRC-32C of the rest u32 | for each part but the secret: mtime ns u64, length u32, content */
+ *   for each part but the secret: mtime ns u64, length u32, content | CRC-32C u32 */
 void welcome_keep_spare(const struct config *config);
 /* Restores the files that are damaged, or that `errors` of config_load name. Valid edits stay.
  * Returns true if it has restored any. */

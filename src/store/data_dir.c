@@ -234,7 +234,6 @@ static int read_version(struct data_dir *dir, struct errmsg *errmsg)
 int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg *errmsg)
 {
     assert(state != DATA_DIR_EMPTY && dir->raft_id != 0);
-    char path[PATH_SIZE];
     LOCAL_BUF(text, VERSION_FILE_MAX);
     buf_printf(&text, "format %u\nnode %s\nid %016" PRIx64 "\ncluster ", (unsigned)dir->format,
                dir->node, dir->raft_id);
@@ -248,12 +247,9 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
     buf_add(&checked, buf_slice(&text));
     assert(!checked.overflowed);
 
-    data_dir_path(dir, "VERSION", path, sizeof path);
-    int rv = file_replace(path, buf_slice(&checked));
-    if (rv != 0) return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
-    rv = file_sync_directory(dir->path, errmsg);
+    int rv = file_save(dir->path, "VERSION", buf_slice(&checked), errmsg);
     if (rv == 0) dir->state = state;
-    dir->has_checksum = true;
+    if (rv == 0) dir->has_checksum = true;
     return rv;
 }
 

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/checksum.h"
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/file.h"
@@ -22,9 +21,7 @@ enum { PATH_SIZE = 512, FILE_MAX = 2 * REJOIN_VOTERS_SIZE, REPEAT_MS = 24 * 3600
 int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
 {
     const struct former_life *former = &rejoin->former;
-    char path[PATH_SIZE];
     LOCAL_BUF(bytes, FILE_MAX);
-    wire_put_u32(&bytes, 0); /* for the checksum */
     wire_put_u8(&bytes, (uint8_t)rejoin->step);
     buf_append(&bytes, former->cluster, sizeof former->cluster);
     wire_put_u64(&bytes, former->id);
@@ -39,11 +36,7 @@ int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
     wire_put_u32(&bytes, rejoin->repeats);
     wire_put_u64(&bytes, (uint64_t)rejoin->done_at_ms);
     wire_put_text(&bytes, slice_from(rejoin->reason));
-    little_store(bytes.at, crc32c(slice_skip(buf_slice(&bytes), 4)), 4);
-    snprintf(path, sizeof path, "%s/REJOIN", rejoin->path);
-    if (file_replace(path, buf_slice(&bytes)) != 0)
-        return errmsg_fail(errmsg, ERR_IO, "cannot write %s: %s", path, strerror(errno));
-    return file_sync_directory(rejoin->path, errmsg);
+    return file_save_checked(rejoin->path, "REJOIN", &bytes, errmsg);
 }
 
 /* Returns 0, ERR_IO, or another error if the file is missing or damaged. */
@@ -51,14 +44,10 @@ static int load(struct data_dir *dir, struct errmsg *errmsg)
 {
     struct rejoin *rejoin = &dir->rejoin;
     struct former_life *former = &rejoin->former;
-    char path[PATH_SIZE];
     LOCAL_BUF(bytes, FILE_MAX);
-    data_dir_path(dir, "REJOIN", path, sizeof path);
-    int rv = file_load(path, &bytes, errmsg);
+    int rv = file_load_checked(dir->path, "REJOIN", &bytes, errmsg);
     if (rv != 0) return rv;
     struct wire wire = wire_of(buf_slice(&bytes));
-    uint32_t checksum = wire_get_u32(&wire);
-    if (checksum != crc32c(wire.rest)) return ERR_FORMAT;
     rejoin->step = (enum rejoin_step)wire_get_u8(&wire);
     wire_copy(&wire, former->cluster, sizeof former->cluster);
     former->id = wire_get_u64(&wire);
