@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "cluster/net/dial_error.h"
 #include "store/read_all.h"
 
 void node_enter(struct node *node, enum node_phase phase)
@@ -98,6 +99,11 @@ const struct listed_member *node_told(const struct node *node, uint64_t id)
     for (size_t i = 0; i < node->members.told_count; i++)
         if (node->members.told[i].id == id) return &node->members.told[i];
     return NULL;
+}
+
+bool node_may_have_grown(const struct node *node)
+{
+    return node->options.boot_wait_ms > 0 && !dial_error_is_loopback(node->options.advertise);
 }
 
 bool node_votes(const struct node *node, uint64_t id)

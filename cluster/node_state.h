@@ -178,6 +178,9 @@ bool node_is_told_more(const struct node *node);
 const struct listed_member *node_told(const struct node *node, uint64_t id);
 /* Is it a voter in the newest list of members? */
 bool node_votes(const struct node *node, uint64_t id);
+/* Could a single server have members that its data lacks? It then waits for them to ask it. */
+bool node_may_have_grown(const struct node *node);
+enum { TO_BE_ASKED_MS = 2000 }; /* members dial a silent one every second */
 
 /* Returns true, and notes the time, if it has not done so for `every_ms`. *last_ms begins as 0. */
 static inline bool is_due(uint64_t *last_ms, uint64_t now_ms, uint64_t every_ms)

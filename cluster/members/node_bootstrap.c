@@ -169,7 +169,9 @@ static int make_identity(struct node *node, struct errmsg *errmsg)
     while (dir->raft_id == 0)
         crypto_random(&dir->raft_id, sizeof dir->raft_id);
     int rv = node_bind_store(node, errmsg); /* clears the cluster's id */
-    return rv != 0 ? rv : data_dir_mark(dir, DATA_DIR_JOINING, errmsg);
+    if (rv == 0) rv = data_dir_mark(dir, DATA_DIR_JOINING, errmsg);
+    if (rv == 0) boot_file_begin(dir->path, dir->raft_id, node->options.boot_id);
+    return rv;
 }
 
 static int check_history(const struct node *node, struct errmsg *errmsg)
@@ -287,6 +289,8 @@ static void mark_forming(struct node *node)
     int rv = node_bind_store(node, &errmsg);
     if (rv == 0) rv = data_dir_mark(node->options.dir, DATA_DIR_FORMING, &errmsg);
     if (rv != 0) node_fatal(node, 1, "%s", errmsg.text);
+    if (node->founding.founders_count > 1)
+        boot_file_begin(node->options.dir->path, node->id, node->options.boot_id);
 }
 
 void node_bootstrap_too_late(const struct node *node, const char *formed)

@@ -8,13 +8,11 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
 enum {
     DELAY_DOUBLINGS_MAX = 9, /* of one second */
     REPORTED_MS = 7 * 24 * 3600 * 1000,
-    TO_BE_ASKED_MS = 2000, /* members dial a silent one every second */
     LOOK_EVERY_MS = 1000
 };
 
@@ -109,6 +107,7 @@ void node_rejoin_admitted(struct node *node, const struct membership_response *a
 {
     struct rejoin *rejoin = &node->options.dir->rejoin;
     struct errmsg errmsg;
+    boot_file_begin(rejoin->path, node->id, node->options.boot_id);
     rejoin->step = REJOIN_ADMITTED;
     rejoin->joined = admission->index;
     list_voters(rejoin->former.voters, node, admission);
@@ -121,9 +120,8 @@ void node_rejoin_admitted(struct node *node, const struct membership_response *a
 bool node_may_be_emptied(const struct node *node)
 {
     const struct node_options *options = &node->options;
-    bool may_have_grown = options->boot_wait_ms > 0 && !dial_error_is_loopback(options->advertise);
     return options->may_heal && options->dir->state == DATA_DIR_EMPTY &&
-           (options->peers_count > 1 || may_have_grown) &&
+           (options->peers_count > 1 || node_may_have_grown(node)) &&
            clock_ms() - node->started_ms < TO_BE_ASKED_MS;
 }
 

@@ -11,7 +11,6 @@
 
 enum {
     VOTES_MS = 3 * LINK_DEADLINE_MS, /* enough to connect, even if the first attempt hangs */
-    ALONE_MS = 2000,                 /* for members that an only voter has forgotten to ask it */
     CLONE_MS = 5000,                 /* enough for a member to notice that the original is gone */
     SAVE_AGAIN_MS = 10 * 1000,
     WAIT_LOG_MS = 30 * 1000 /* between two log lines that the node waits */
@@ -21,7 +20,7 @@ enum {
 
 static void save(struct node *node)
 {
-    bool is_saved = boot_file_save(&node->rollback.file, node->options.dir, node->id);
+    bool is_saved = boot_file_save(&node->rollback.file, node->options.dir->path);
     node->rollback.unsaved_ms = is_saved ? 0 : clock_ms();
 }
 
@@ -29,15 +28,22 @@ static void save(struct node *node)
 void node_rollback_start(struct node *node)
 {
     struct boot_file *file = &node->rollback.file;
-    const char *boot_id = node->options.boot_id;
-    uint32_t boot = boot_id == NULL ? 0 : crc32c(slice_from(boot_id));
-    int rv = boot_file_load(file, node->options.dir, node->id);
-    node->rollback.is_copied = node_history_load(node) || file->is_old;
+    uint32_t boot = crc32c(slice_from(node->options.boot_id));
+    int rv = boot_file_load(file, node->options.dir);
+    bool is_copied = node_history_load(node), has_met_others = node->history.progress.count > 0;
+    bool has_booted = rv == 0 ? boot != 0 && boot != file->boot : rv != ERR_NOT_FOUND;
+    /* Without healing, deleting MEMBERS makes the node accept old data. */
+    bool is_accepted = file->is_old && !node->options.may_heal && !has_met_others;
+    if (is_accepted) file->is_old = false;
+    node->rollback.is_copied = is_copied || file->is_old;
     node->rollback.since_ms = clock_ms();
-    if (rv == 0 && (boot == 0 || boot == file->boot)) return;
+    /* A single server needs MEMBERS, too, to notice that it is a copy. */
+    bool began_alone = node->options.peers_count <= 1 && node->options.dir->joined == 0;
+    if (began_alone && !has_met_others && node_may_have_grown(node)) node_history_rewrite(node);
+    if (rv == 0 && !has_booted && !is_accepted && file->address[0] != '\0') return;
     file->boot = boot;
-    if (rv != ERR_NOT_FOUND && node->options.boot_wait_ms != 0) file->booted_ms = clock_ms();
-    if (rv != 0 && node->history.progress.count == 0) /* it has met no other member yet */
+    if (has_booted && node->options.boot_wait_ms != 0) file->booted_ms = clock_ms();
+    if (file->address[0] == '\0' && !has_met_others)
         snprintf(file->address, sizeof file->address, "%s", node->options.advertise);
     save(node);
 }
@@ -79,12 +85,6 @@ static bool waits_for_absent(const struct node *node)
     return node->rollback.is_copied || waits_after_boot(node) || waits_after_move(node);
 }
 
-static bool stays_out(const struct node *node)
-{
-    return !node->rollback.has_heard &&
-           (node_is_old(node) || waits_after_boot(node) || waits_after_move(node));
-}
-
 static bool is_only_voter(const struct node *node)
 {
     const struct raft_configuration *list = &node->raft.configuration;
@@ -92,6 +92,18 @@ static bool is_only_voter(const struct node *node)
         if ((list->servers[i].role == RAFT_VOTER) != (list->servers[i].id == node->id))
             return false;
     return node_server(list, node->id) != NULL;
+}
+
+static bool waits_to_be_asked(const struct node *node)
+{
+    return (waits_after_boot(node) || (node->rollback.is_copied && node_may_have_grown(node))) &&
+           is_only_voter(node);
+}
+
+static bool stays_out(const struct node *node)
+{
+    return !node->rollback.has_heard && (node_is_old(node) || waits_after_boot(node) ||
+                                         waits_after_move(node) || waits_to_be_asked(node));
 }
 
 /* raft would let an old only voter lead again, before it has received the other voters. */
@@ -241,7 +253,7 @@ static bool has_heard_enough(const struct node *node, uint64_t now_ms)
     }
     if (others > 0) return heard == others || 2 * sound > others + node_votes(node, node->id);
     if (!is_only_voter(node) || node_is_old(node)) return false;
-    return !waits_after_boot(node) || now_ms >= node->rollback.since_ms + ALONE_MS;
+    return !waits_to_be_asked(node) || now_ms >= node->rollback.since_ms + TO_BE_ASKED_MS;
 }
 
 static void enter_term(struct node *node)
@@ -367,7 +379,7 @@ static void report(struct node *node, uint64_t now_ms)
 {
     enum healing_cause cause = HEALING_CAUSES;
     if (node->rollback.file.booted_ms != 0 && !is_only_voter(node)) cause = HEALING_BOOT;
-    if (node->rollback.is_copied) cause = HEALING_COPY;
+    if (node->rollback.is_copied && !is_only_voter(node)) cause = HEALING_COPY;
     if (waits_after_move(node)) cause = HEALING_MOVE;
     if (node_is_old(node)) cause = HEALING_OLD;
     for (enum healing_cause over = HEALING_BOOT; over <= HEALING_OLD; over++) {

@@ -551,6 +551,41 @@ static void an_image_of_a_single_server_waits_to_be_asked(void **state)
     }
 }
 
+static void an_old_directory_of_a_single_server_waits_to_be_asked(void **state)
+{
+    struct message message;
+    begin(1, 8192, WAIT_MS);
+    write_some(1);
+    computer_save(copy, false);
+    grow();
+    grow();
+    write_some(3);
+    nodes_stop(0);
+    computer_put_back(copy);
+    nodes_start(0);
+    message_init(&message, "at once");
+    nodes_send(copy, &message.request);
+    message_settle(&message, 0);
+    assert_all_have(5);
+}
+
+static void without_healing_deleting_members_ends_the_wait(void **state)
+{
+    char path[512];
+    copy = &cluster.computers[nodes_follower()];
+    WAIT_FOR(members_are_written());
+    computer_save(copy, false);
+    write_some(3);
+    simulation_run(&cluster, 1000);
+    nodes_boot_image(copy->place);
+    assert_int_equal(nodes_exit(copy->place), 3);
+    simulation_isolate(&cluster, copy->place, true);
+    snprintf(path, sizeof path, "%s/MEMBERS", copy->path);
+    assert_int_equal(unlink(path), 0);
+    nodes_start(copy->place);
+    assert_false(node_is_in_doubt(copy->node));
+}
+
 /* It joins again under a new id, unless it has accepted a message. */
 static void an_image_that_has_led_alone_keeps_its_own_messages(void **state)
 {
@@ -684,6 +719,9 @@ int main(void)
         PROMISE_WITH("P1", a_clone_gets_no_vote_and_leaves, NULL, nodes_end),
         PROMISE("P1", a_machine_may_move_but_not_with_old_data),
         PROMISE("P1", an_image_of_a_single_server_waits_to_be_asked),
+        PROMISE_WITH("P1", an_old_directory_of_a_single_server_waits_to_be_asked, NULL, nodes_end),
+        cmocka_unit_test_setup_teardown(without_healing_deleting_members_ends_the_wait, nodes_three,
+                                        nodes_end),
         PROMISE_WITH("P1", an_only_voter_ends_if_a_stand_by_has_more, NULL, nodes_end),
         PROMISE_WITH("P1", an_image_also_waits_for_voters_that_came_later, NULL, nodes_end),
         PROMISE_WITH("P1", an_image_that_knows_only_former_voters_catches_up, NULL, nodes_end),
