@@ -3,7 +3,7 @@
  * A comment at each part names the file that changes it. Other files only read it, or call that
  * file's functions. Each file calls only files after it in this list:
  *
- *   node, status, node_raft, node_admit, node_change_request, node_change, node_join, node_replace,
+ *   node, status, node_raft, node_admit, node_change_request, node_change, node_join, node_askers,
  *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap,
  *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader,
  *   node_append, node_clocks, node_bots, node_mend, node_raft_io, node_files, node_healing,
@@ -34,10 +34,12 @@
 #include "cluster/health/node_problems.h"
 #include "cluster/health/node_reach.h"
 #include "cluster/health/node_rivals.h"
+#include "cluster/members/node_askers.h"
 #include "cluster/members/node_bootstrap.h"
 #include "cluster/members/node_change_request.h"
 #include "cluster/members/node_digests.h"
 #include "cluster/members/node_history.h"
+#include "cluster/members/node_join.h"
 #include "cluster/members/node_members.h"
 #include "cluster/members/node_rejoin.h"
 #include "cluster/members/node_rollback.h"
@@ -82,6 +84,8 @@ struct node {
     bool is_silent;        /* after node_restart */
 
     struct founding founding;                   /* node_bootstrap.c */
+    struct asker askers[ASKERS_MAX];            /* node_askers.c */
+    struct join_answer answer;                  /* node_join.c */
     struct asking *asking;                      /* node_join.c */
     struct admissions *admissions;              /* node_admit.c */
     struct rejoining rejoining;                 /* node_rejoin.c */

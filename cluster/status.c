@@ -246,7 +246,7 @@ void node_status(const struct node *node, struct cluster_status *status)
     }
     if (node->phase == NODE_JOINING) {
         status->is_joining = true;
-        snprintf(status->joining_note, sizeof status->joining_note, "%s", node_join_note(node));
+        snprintf(status->joining_note, sizeof status->joining_note, "%s", node->answer.note);
     }
     status->date = node->clocks.date;
     status->reached_ms = node->clocks.reached_ms;

@@ -8,7 +8,7 @@
  * the response is MEMBERSHIP_ADMITTED, and the node starts raft.
  *
  * An id is never used again. A node that has lost its directory has forgotten its votes, so it
- * comes back as a new member with a new id. If it heals, it needs no command (node_replace.h).
+ * comes back as a new member with a new id. If it heals, it needs no command (node_askers.h).
  *
  * Removal: A node answers MEMBERSHIP_REMOVED only if its list of members is newer than every list
  * in which the other node knows itself. That is final, because lists follow one another in the
@@ -32,6 +32,7 @@
 #include "base/err.h"
 #include "chat/event.h"
 #include "cluster/members/peers.h"
+#include "store/rejoin.h"
 
 enum { MEMBERSHIP_VERSION = 1, MEMBERSHIP_BYTES_MAX = 16 * 1024 };
 
@@ -42,13 +43,8 @@ enum membership_verdict {
     MEMBERSHIP_FOREIGN,  /* a member of another cluster */
     /* Only for a healing node, because release 0.4.0 does not know them: */
     MEMBERSHIP_HEALS,      /* it may replace its former id; ask again */
+    MEMBERSHIP_DELAYED,    /* the same, but it has done so a short time ago */
     MEMBERSHIP_CONTRADICTS /* it has events that the cluster lacks, and must keep them */
-};
-
-struct former_history { /* what a healing node could still read; zeros: unknown */
-    uint8_t cluster[16];
-    uint64_t number; /* of its newest event */
-    struct digest digest;
 };
 
 struct membership_question {

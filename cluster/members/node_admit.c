@@ -8,8 +8,6 @@
 #include "base/mem.h"
 #include "base/wire.h"
 #include "cluster/members/node_change.h"
-#include "cluster/members/node_join.h"
-#include "cluster/members/node_replace.h"
 #include "cluster/node_state.h"
 
 enum {

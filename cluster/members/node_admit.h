@@ -4,7 +4,7 @@
  * added, the issuer records the token in the file TOKENS and responds with the welcome: the secret
  * and the shared settings. The new node then starts and asks to join like any other
  * (membership.h). The issuer does what `livetea members add --promote` would, also after a restart.
- * A node with a silent member's name and address needs no adding: it heals (node_replace.h).
+ * A node with a silent member's name and address needs no adding: it heals (node_askers.h).
  *
  *   response   length u32 | accepted u8 | the welcome, or a sentence
  *   TOKENS     for each: id u64 | expiry u32 | stage u8 | name text | length u32 | host:port

@@ -198,7 +198,7 @@ int node_take_identity(struct node *node, struct errmsg *errmsg)
 {
     struct data_dir *dir = node->options.dir;
     node->id = dir->raft_id;
-    if (node_former_life(node) != NULL) return 0;
+    if (node_former_history(node) != NULL) return 0;
     int rv = take_part(node, errmsg);
     if (rv == 0) rv = check_history(node, errmsg);
     bool is_planned = dir->state == DATA_DIR_FORMING || dir->state == DATA_DIR_JOINING;

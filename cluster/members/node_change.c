@@ -12,7 +12,6 @@
 #include "base/wire.h"
 #include "cluster/formats.h"
 #include "cluster/members/node_bots.h"
-#include "cluster/members/node_join.h"
 #include "cluster/node_state.h"
 #include "cluster/raft/swap.h"
 

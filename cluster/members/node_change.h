@@ -5,7 +5,7 @@
  *                   |-----> PROMOTING ------------------^
  *                   |-----> REMOVING -------------------^
  *                   |-----> TRANSFERRING ---------------^
- *                   |-----> SWAPPING -------------------^    a node heals (node_replace.h)
+ *                   |-----> SWAPPING -------------------^    a node heals (node_askers.h)
  *                   +-----> APPENDING ------------------^    the data format, or a bot's token
  *
  *   WAITING   To add a node, the leader waits until that node asks to join. To promote one, it

@@ -11,23 +11,19 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/wire.h"
-#include "cluster/members/node_replace.h"
 #include "cluster/net/dial_error.h"
 #include "cluster/node_state.h"
 
 enum {
     ASK_DEADLINE_MS = 2 * LINK_DEADLINE_MS,
-    ASK_SERVED_MAX = 8,                /* questions that are answered at once */
-    ASKER_FRESH_MS = 5 * ASK_EVERY_MS, /* after that, a node no longer counts as asking */
-    REFUSALS_MAX = MEMBERS_MAX,        /* by then, a member that heals would have responded */
-    LOST_MS = 2000,                    /* until a member without a leader asks */
-    LOST_ELECTIONS = 5,                /* the same, in election timeouts; the longer counts */
-    FORMING_ASKS_MS = 2000,            /* between two questions while forming */
-    FORMING_SOON_MS = 30 * 1000,       /* until a forming node asks more rarely */
-    FORMING_RARELY_MS = 15 * 1000,     /* between two of these later questions */
-    LEADER_ASKS_MS = 5000,             /* between two questions of a leader, or to it */
-    SCRIPT_MS = 10 * 60 * 1000,        /* see expects_to_be_added */
-    STRAY_LOG_MS = 30 * 1000           /* between two log lines about questions from non-members */
+    ASK_SERVED_MAX = 8,            /* questions that are answered at once */
+    LOST_MS = 2000,                /* until a member without a leader asks */
+    LOST_ELECTIONS = 5,            /* the same, in election timeouts; the longer counts */
+    FORMING_ASKS_MS = 2000,        /* between two questions while forming */
+    FORMING_SOON_MS = 30 * 1000,   /* until a forming node asks more rarely */
+    FORMING_RARELY_MS = 15 * 1000, /* between two of these later questions */
+    LEADER_ASKS_MS = 5000,         /* between two questions of a leader, or to it */
+    STRAY_LOG_MS = 30 * 1000       /* between two log lines about questions from non-members */
 };
 
 struct inquiry { /* a question and its response, from us or to us */
@@ -40,33 +36,17 @@ struct inquiry { /* a question and its response, from us or to us */
     char where[ADDRESS_MAX + 1]; /* the address that we asked */
 };
 
-struct asker {            /* a new node that wants to join */
-    uint64_t id;          /* 0: it was admitted or refused */
-    uint64_t heard_ms;    /* 0: the entry is free */
-    char self[SELF_SIZE]; /* name=host:port */
-    struct replacement replacement;
-};
-
 struct asking {
     struct node *node;
     struct inquiry *inquiries;
-    size_t served; /* inquiries that are not ours */
-    struct asker askers[ASKERS_MAX];
+    size_t served;                        /* inquiries that are not ours */
     uint64_t asked_ms;                    /* when we last asked */
     uint64_t responded_ms;                /* when we last got a response */
-    uint64_t heals_ms;                    /* when we last got MEMBERSHIP_HEALS */
-    unsigned refusals;                    /* from members, since the last MEMBERSHIP_HEALS */
     uint64_t logged_ms;                   /* when we last logged that nobody answers */
     uint64_t silent_ms;                   /* how long we wait before we log that again */
     uint64_t stray_logged_ms;             /* when we last logged a question from a non-member */
     struct membership_response admission; /* the response that lets us in; index 0: none yet */
-    char note[sizeof((struct membership_response *)NULL)->error_message]; /* see node_join_note */
 };
-
-static bool is_fresh(uint64_t at_ms)
-{
-    return at_ms != 0 && clock_ms() - at_ms < ASKER_FRESH_MS;
-}
 
 static void end(struct inquiry *inquiry)
 {
@@ -141,7 +121,7 @@ static const uint8_t *asked_about(const struct node *node)
 static void log_unanswered(struct asking *asking, const char *where, const struct dial *dial,
                            int status)
 {
-    const struct node *node = asking->node;
+    struct node *node = asking->node;
     uint64_t now_ms = clock_ms();
     uint64_t since_ms = asking->responded_ms == 0 ? node->started_ms : asking->responded_ms;
     if (node->phase != NODE_JOINING || now_ms - since_ms < APART_MS) return;
@@ -155,17 +135,8 @@ static void log_unanswered(struct asking *asking, const char *where, const struc
     asking->silent_ms = dial_error_backoff(asking->silent_ms);
     log_warn("no member answers", "address=%s seconds=%" PRIu64 " reason=\"%s\"", where,
              (now_ms - since_ms) / 1000, reason);
-    snprintf(asking->note, sizeof asking->note, "%.*s", (int)sizeof asking->note - 1, reason);
+    text_copy(node->answer.note, sizeof node->answer.note, slice_from(reason));
     node_changed(node);
-}
-
-static void add_former_life(const struct node *node, struct membership_question *question)
-{
-    const struct former_life *former = node_former_life(node);
-    question->is_healing = former != NULL;
-    if (former == NULL || node->options.dir->rejoin.was_empty) return;
-    question->former = (struct former_history){.number = former->number, .digest = former->digest};
-    memcpy(question->former.cluster, former->cluster, sizeof former->cluster);
 }
 
 static void on_dialed(struct dial *dial, struct link *link, int status)
@@ -183,7 +154,8 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
-    add_former_life(node, &question);
+    question.is_healing = node_former_history(node) != NULL;
+    if (!node->options.dir->rejoin.was_empty) question.former = node->options.dir->rejoin.former;
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);
@@ -195,7 +167,6 @@ static void ask_one(struct asking *asking, const char *address)
 {
     struct inquiry *other;
     if (strcmp(address, asking->node->options.advertise) == 0) return;
-    if (node_rejoin_is_delayed(asking->node)) return;
     DL_FOREACH(asking->inquiries, other) {
         if (other->is_ours && strcmp(other->where, address) == 0) return;
     }
@@ -218,7 +189,7 @@ static void ask_all(struct node *node, uint64_t now_ms)
         ask_one(asking, members[i].address);
     for (size_t i = 0; node->heartbeats.count == 0 && i < node->options.peers_count; i++)
         ask_one(asking, node->options.peers[i].address);
-    for (struct slice rest = slice_from(node->options.dir->rejoin.former.voters); rest.len > 0;) {
+    for (struct slice rest = slice_from(node->options.dir->rejoin.voters); rest.len > 0;) {
         char address[ADDRESS_MAX + 1];
         text_copy(address, sizeof address, slice_cut(&rest, ' '));
         ask_one(asking, address);
@@ -277,29 +248,34 @@ static void ask_refusing(struct node *node, uint64_t now_ms)
 
 /* ---- handling answers ---- */
 
-static void note(struct asking *asking, const char *where,
-                 const struct membership_response *response)
+static void note(struct node *node, const char *where, const struct membership_response *response)
 {
-    char text[sizeof asking->note];
-    if (response->error_message[0] == '\0') return;
-    snprintf(text, sizeof text, "%s", response->error_message);
-    if (strcmp(text, asking->note) == 0) return;
-    memcpy(asking->note, text, sizeof text);
+    struct join_answer *answer = &node->answer;
+    const char *text = response->error_message;
+    /* Members that do not heal advise commands, which are not needed if another member does. */
+    if (response->verdict < answer->verdict && clock_ms() - answer->at_ms < ASK_FRESH_MS) return;
+    /* Prefer a member's explanation to one from a node that is not a member either. */
+    if (response->index == 0 && answer->note[0] != '\0') return;
+    answer->verdict = response->verdict;
+    answer->refusals =
+        response->verdict == MEMBERSHIP_WAIT ? answer->refusals + (response->index > 0) : 0;
+    answer->at_ms = clock_ms();
+    if (text[0] == '\0' || strcmp(text, answer->note) == 0) return;
+    memcpy(answer->note, text, sizeof answer->note);
     log_info("asking to be let in", "at=%s answer=\"%s\"", where, text);
-    node_changed(asking->node);
+    node_changed(node);
 }
 
 static void on_response_joining(struct node *node, const char *where,
                                 const struct membership_response *response)
 {
-    struct asking *asking = node->asking;
     const char *name = node->options.cluster_name;
     if (response->index > 0 && strcmp(response->cluster_name, name) != 0) {
         node_fatal(node, 2, "the cluster at %s is called \"%s\", and cluster.name is \"%s\" here",
                    where, response->cluster_name, name);
         return;
     }
-    if (response->verdict == MEMBERSHIP_CONTRADICTS && node_former_life(node) != NULL) {
+    if (response->verdict == MEMBERSHIP_CONTRADICTS && node_former_history(node) != NULL) {
         node_fatal(node, 3,
                    "the history in %s is not the cluster's, so this node keeps it and does not "
                    "heal. %s. To give it up, move the directory away",
@@ -307,16 +283,8 @@ static void on_response_joining(struct node *node, const char *where,
         return;
     }
     if (response->members_count > 0) node_take_told(node, response);
-    if (response->verdict == MEMBERSHIP_ADMITTED) asking->admission = *response;
-    if (response->verdict == MEMBERSHIP_HEALS) asking->refusals = 0;
-    if (response->verdict == MEMBERSHIP_WAIT && response->index > 0) asking->refusals++;
-    /* Members that do not heal advise commands, which are not needed if another member does. */
-    if (response->verdict == MEMBERSHIP_HEALS)
-        asking->heals_ms = clock_ms();
-    else if (is_fresh(asking->heals_ms))
-        return;
-    /* Prefer a member's explanation to one from a node that is not a member either. */
-    if (response->index > 0 || asking->note[0] == '\0') note(asking, where, response);
+    if (response->verdict == MEMBERSHIP_ADMITTED) node->asking->admission = *response;
+    note(node, where, response);
 }
 
 /* Finds out what keeps the node at `where` and this one from forming a cluster. */
@@ -380,27 +348,6 @@ static void ask_moved(struct node *node, const struct membership_response *respo
     }
 }
 
-/* An operator's script may run `members remove` and `members add` for an emptied node that has
- * healed meanwhile. So that node asks again, and only `members add` lets it in. */
-static bool expects_to_be_added(const struct node *node)
-{
-    const struct rejoin *rejoin = &node->options.dir->rejoin;
-    bool is_recent =
-        rejoin->step != REJOIN_NONE || clock_wall_ms() - rejoin->done_at_ms < SCRIPT_MS;
-    return rejoin->was_empty && is_recent && node->founding.founders_count == 0;
-}
-
-static void on_unlisted(struct node *node, const struct membership_response *response)
-{
-    bool may_heal = node->options.dir->rejoin.is_possible && !node->members.is_removed;
-    if (may_heal && membership_lists(response, node->self))
-        node_damaged(node, "its data is a copy from before it last joined");
-    else if (may_heal && expects_to_be_added(node))
-        node_damaged(node, "it was removed just after it had lost its data");
-    else
-        node_was_removed(node);
-}
-
 static void on_response_member(struct node *node, const char *where,
                                const struct membership_response *response)
 {
@@ -422,8 +369,9 @@ static void on_response_member(struct node *node, const char *where,
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
     if (response->index > 0 && is_lost) node_take_told(node, response);
+    node_rejoin_if_replaced(node, response);
     if (response->verdict == MEMBERSHIP_REMOVED && response->index > node_joined(node))
-        on_unlisted(node, response);
+        node_was_removed(node);
 }
 
 static int on_response(struct inquiry *inquiry, struct slice frame)
@@ -442,42 +390,6 @@ static int on_response(struct inquiry *inquiry, struct slice frame)
 }
 
 /* ---- answering ---- */
-
-static struct asker *remember(struct asking *asking, const struct membership_question *question,
-                              uint64_t now_ms)
-{
-    struct asker *place = &asking->askers[0];
-    struct slice name = self_name(question->self);
-    for (size_t i = 0; i < ASKERS_MAX; i++) {
-        struct asker *asker = &asking->askers[i];
-        /* A node that was started again with an empty directory has a new id. Replace the old
-         * one. */
-        if (asker->heard_ms != 0 && slice_equal(self_name(asker->self), name)) {
-            place = asker;
-            break;
-        }
-        if (asker->heard_ms < place->heard_ms) place = asker; /* free, or the oldest */
-    }
-    if (place->id != question->id) log_info("a node asks to be let in", "peer=%s", question->self);
-    if (strcmp(place->self, question->self) != 0) *place = (struct asker){0};
-    place->id = question->id;
-    place->heard_ms = now_ms;
-    place->replacement.old = 0;
-    snprintf(place->self, sizeof place->self, "%s", question->self);
-    return place;
-}
-
-/* A node that is admitted no longer asks. If it is removed at once, its id must not come back. */
-static void forget_admitted(struct node *node, uint64_t now_ms)
-{
-    for (size_t i = 0; i < ASKERS_MAX; i++) {
-        struct asker *asker = &node->asking->askers[i];
-        if (node_server(&node->raft.configuration_committed, asker->id) == NULL) continue;
-        asker->id = 0;
-        asker->replacement.count += asker->replacement.old != 0;
-        asker->replacement.done_ms = now_ms;
-    }
-}
 
 /* Before there is a list of members (index 0), answer with this node's peers line. */
 static void fill_founders(const struct node *node, struct membership_response *response)
@@ -511,7 +423,7 @@ static void fill_response(const struct node *node, struct membership_response *r
  * members, these ask it, and it can ask them. A node that has lost its data may know nobody. */
 static void ask_back(struct node *node, const struct membership_question *question)
 {
-    const struct former_life *former = node_former_life(node);
+    const struct former_history *former = node_former_history(node);
     bool is_alone = node->options.may_heal && node->raft.configuration.n == 1;
     bool is_ours =
         former != NULL && memcmp(former->cluster, question->cluster, sizeof former->cluster) == 0;
@@ -535,12 +447,8 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
         (void)node_met(node, question.id, question.self);
     bool is_new = !cluster_id_is_set(question.cluster);
     bool may_come = response.index > 0 && !membership_is_too_old(&response, &question);
-    if (is_new && response.verdict == MEMBERSHIP_WAIT && may_come) {
-        struct asker *asker = remember(inquiry->asking, &question, clock_ms());
-        if (question.is_healing)
-            node_replace_judge(node, &asker->replacement, &question, &response);
-        if (response.verdict == MEMBERSHIP_CONTRADICTS) asker->id = 0;
-    }
+    if (is_new && response.verdict == MEMBERSHIP_WAIT && may_come)
+        node_askers_judge(node, &question, &response);
     /* All members that this node knows may have been replaced. */
     if (response.verdict != MEMBERSHIP_FOREIGN && node->raft_is_open &&
         question.joined > node_joined(node))
@@ -576,35 +484,6 @@ void node_on_ask(void *owner, struct link *link)
     if (!take_link(inquiry, link)) end(inquiry);
 }
 
-static bool is_asking(const struct asker *asker)
-{
-    return asker->id != 0 && is_fresh(asker->heard_ms);
-}
-
-const char *node_asker(const struct node *node, const char *name, uint64_t *id)
-{
-    for (size_t i = 0; i < ASKERS_MAX; i++) {
-        const struct asker *asker = &node->asking->askers[i];
-        if (!is_asking(asker) || !slice_is(self_name(asker->self), name)) continue;
-        *id = asker->id;
-        return self_address(asker->self);
-    }
-    return NULL;
-}
-
-uint64_t node_successor(const struct node *node, uint64_t *old)
-{
-    const struct raft_configuration *list = &node->raft.configuration;
-    for (size_t i = 0; i < ASKERS_MAX; i++) {
-        const struct asker *asker = &node->asking->askers[i];
-        *old = asker->replacement.old;
-        if (!is_asking(asker) || node_server(list, asker->id) != NULL) continue;
-        if (node_server(list, *old) != NULL && *old == node_silent_member(node, asker->self))
-            return asker->id;
-    }
-    return 0;
-}
-
 /* ---- let in ---- */
 
 bool node_let_in(struct node *node)
@@ -613,7 +492,7 @@ bool node_let_in(struct node *node)
     struct data_dir *dir = node->options.dir;
     struct errmsg errmsg;
     if (admission->index == 0) return false;
-    if (node_former_life(node) != NULL) {
+    if (node_former_history(node) != NULL) {
         node_rejoin_admitted(node, admission);
         return false;
     }
@@ -662,18 +541,8 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     if (node->phase != NODE_RUNNING) return;
     if (!is_lost && since_ms >= LEADER_ASKS_MS) ask_leader(node, now_ms);
     ask_refusing(node, now_ms);
-    forget_admitted(node, now_ms);
+    node_askers_tick(node, now_ms);
     node_rivals_tick(node, is_lost, now_ms);
-}
-
-const char *node_join_note(const struct node *node)
-{
-    return node->asking->note;
-}
-
-bool node_join_is_refused(const struct node *node)
-{
-    return node->asking->refusals > REFUSALS_MAX && !is_fresh(node->asking->heals_ms);
 }
 
 void node_asking_start(struct node *node)

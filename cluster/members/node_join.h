@@ -18,15 +18,20 @@
  *               Another cluster may run at their address (node_rivals.h).
  *
  * Each question has a connection of its own, for at most ASK_DEADLINE_MS. Questions and responses
- * fit into an empty socket, so writing never waits. A node remembers new nodes that ask, for
- * `livetea members add`.
+ * fit into an empty socket, so writing never waits. node_askers.h remembers new nodes that ask.
  */
 #pragma once
-#include <stdbool.h>
-#include <stdint.h>
+#include "cluster/members/membership.h"
 
 struct link;
 struct node;
+
+struct join_answer { /* the most telling of the recent answers to this node's request to join */
+    enum membership_verdict verdict;
+    uint64_t at_ms;
+    unsigned refusals; /* answers in a row from members that let it in only by a command */
+    char note[sizeof((struct membership_response *)NULL)->error_message];
+};
 
 void node_asking_start(struct node *node);
 void node_asking_close(struct node *node);
@@ -35,11 +40,3 @@ void node_on_ask(void *owner, struct link *link);
 
 /* Makes this node a member if a cluster has let it in. Returns true if so: raft can begin. */
 bool node_let_in(struct node *node);
-/* The members' last answer to our request to join. Never NULL. */
-const char *node_join_note(const struct node *node);
-/* Do the members let this node in only by a command? */
-bool node_join_is_refused(const struct node *node);
-/* Returns the address of the node that asks to join under this name, and its id; or NULL. */
-const char *node_asker(const struct node *node, const char *name, uint64_t *id);
-/* Returns the id of a healing node that may now replace the member `*old`; or 0. */
-uint64_t node_successor(const struct node *node, uint64_t *old);

@@ -11,7 +11,9 @@
 #include "cluster/node_state.h"
 
 enum {
-    DELAY_DOUBLINGS_MAX = 9, /* of one second */
+    SCRIPT_MS = 10 * 60 * 1000, /* see node_rejoin_if_removed */
+    FORGOTTEN_MS = 10 * 1000,   /* enough for a member that knows a new id to link to it */
+    REFUSALS_MAX = MEMBERS_MAX, /* by then, a member that heals would have responded */
     REPORTED_MS = 7 * 24 * 3600 * 1000,
     LOOK_EVERY_MS = 1000
 };
@@ -73,34 +75,50 @@ bool node_rejoin_if_emptied(struct node *node, const struct membership_response 
         strcmp(response->cluster_name, node->options.cluster_name) != 0)
         return false;
     if (!membership_lists(response, node->self) || !has_nothing(node, response)) return false;
-    rejoin->former = (struct former_life){.id = 0};
+    rejoin->id = 0;
+    rejoin->former = (struct former_history){.number = 0};
     memcpy(rejoin->former.cluster, response->cluster, sizeof response->cluster);
-    list_voters(rejoin->former.voters, node, response);
-    if (rejoin->former.voters[0] == '\0')
+    list_voters(rejoin->voters, node, response);
+    if (rejoin->voters[0] == '\0')
         node_fatal_data(node, "%s is empty, but this node was the only voter", rejoin->path);
     begin(node, true, "its data directory was empty");
     return true;
 }
 
+/* Have the members gone back to images from before they admitted this node, which has no log? */
+static bool is_forgotten(const struct node *node)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        if (neighbour_is_up(&node->heartbeats.neighbours[i])) return false;
+    return node->raft.configuration.n == 0 && clock_ms() - node->started_ms >= FORGOTTEN_MS;
+}
+
+void node_rejoin_if_replaced(struct node *node, const struct membership_response *response)
+{
+    if (!node->options.dir->rejoin.is_possible || node->members.is_removed) return;
+    if (response->verdict == MEMBERSHIP_ADMITTED || !membership_lists(response, node->self)) return;
+    if (response->index > node_joined(node))
+        begin(node, false, "its data is a copy from before it last joined");
+    else if (is_forgotten(node))
+        begin(node, false, "the members have forgotten that it joined");
+}
+
+void node_rejoin_if_removed(struct node *node)
+{
+    const struct rejoin *rejoin = &node->options.dir->rejoin;
+    bool is_recent =
+        rejoin->step != REJOIN_NONE || llabs(clock_wall_ms() - rejoin->done_at_ms) < SCRIPT_MS;
+    if (rejoin->is_possible && rejoin->was_empty && is_recent && node->founding.founders_count == 0)
+        begin(node, false, "it was removed just after it had lost its data");
+}
+
 /* ---- asking ---- */
 
-const struct former_life *node_former_life(const struct node *node)
+const struct former_history *node_former_history(const struct node *node)
 {
     const struct data_dir *dir = node->options.dir;
     bool asks = dir->rejoin.step == REJOIN_ASKS && dir->raft_id == dir->rejoin.new_id;
     return asks ? &dir->rejoin.former : NULL;
-}
-
-static uint64_t delay_s(const struct rejoin *rejoin)
-{
-    if (rejoin->repeats == 0) return 0;
-    return 1U << (rejoin->repeats < DELAY_DOUBLINGS_MAX ? rejoin->repeats : DELAY_DOUBLINGS_MAX);
-}
-
-bool node_rejoin_is_delayed(const struct node *node)
-{
-    return node_former_life(node) != NULL &&
-           clock_ms() - node->started_ms < 1000 * delay_s(&node->options.dir->rejoin);
 }
 
 void node_rejoin_admitted(struct node *node, const struct membership_response *admission)
@@ -110,7 +128,7 @@ void node_rejoin_admitted(struct node *node, const struct membership_response *a
     boot_file_begin(rejoin->path, node->id, node->options.boot_id);
     rejoin->step = REJOIN_ADMITTED;
     rejoin->joined = admission->index;
-    list_voters(rejoin->former.voters, node, admission);
+    list_voters(rejoin->voters, node, admission);
     memcpy(rejoin->former.cluster, admission->cluster, sizeof admission->cluster);
     if (rejoin_save(rejoin, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
     log_info("let in again", "index=%" PRIu64, admission->index);
@@ -127,7 +145,7 @@ bool node_may_be_emptied(const struct node *node)
 
 bool node_is_rejoining(const struct node *node)
 {
-    return node->is_silent || node_former_life(node) != NULL || node_may_be_emptied(node) ||
+    return node->is_silent || node_former_history(node) != NULL || node_may_be_emptied(node) ||
            (node->options.dir->rejoin.step == REJOIN_FETCHES && !node_has_been_ready(node));
 }
 
@@ -137,7 +155,7 @@ bool node_is_rejoining(const struct node *node)
 static bool remember(struct node *node)
 {
     struct rejoin *rejoin = &node->options.dir->rejoin;
-    struct former_life *former = &rejoin->former;
+    struct former_history *former = &rejoin->former;
     const struct chat *chat = node->options.chat;
     char voters[REJOIN_VOTERS_SIZE] = "";
     for (size_t i = 0; i < node->heartbeats.count; i++) {
@@ -146,11 +164,11 @@ static bool remember(struct node *node)
     }
     bool has_others = voters[0] != '\0', is_possible = node->options.may_heal && has_others;
     /* One event is enough to tell this history from that of an earlier founding. */
-    bool is_changed = former->id != node->id || strcmp(voters, former->voters) != 0 ||
+    bool is_changed = rejoin->id != node->id || strcmp(voters, rejoin->voters) != 0 ||
                       (rejoin->is_possible && !is_possible) ||
                       (has_others && former->number == 0 && chat->number > 0);
     rejoin_follow_version(node->options.dir);
-    memcpy(former->voters, voters, sizeof voters);
+    memcpy(rejoin->voters, voters, sizeof voters);
     former->number = chat->number;
     former->digest = chat->digest;
     rejoin->is_possible = is_possible;
@@ -200,19 +218,16 @@ static void keep_up(struct node *node, uint64_t now_ms)
     if (is_time && dir->rejoin.is_possible) look_for_files(node);
 }
 
-static void report(struct node *node, const char *note, bool is_refused)
+static void report(struct node *node)
 {
+    const char *note = node->answer.note;
     const struct rejoin *rejoin = &node->options.dir->rejoin;
     enum healing_cause cause = rejoin->was_empty ? HEALING_EMPTY : HEALING_DAMAGED;
-    if (node_rejoin_is_delayed(node)) {
-        node_healing(node, cause, HEALING_DELAYED,
-                     "It has lost its data %" PRIu32 " times in a row, so it waits %" PRIu64
-                     " s before it joins again. Check its disk. Found: %s.",
-                     rejoin->repeats + 1, delay_s(rejoin), rejoin->reason);
-    } else if (node_former_life(node) != NULL && is_refused) {
+    if (node_former_history(node) != NULL && node->answer.refusals > REFUSALS_MAX) {
         node_healing(node, cause, HEALING_STUCK, "%s. Found: %s.", note, rejoin->reason);
-    } else if (node_former_life(node) != NULL) {
-        node_healing(node, cause, HEALING_WAITS,
+    } else if (node_former_history(node) != NULL) {
+        node_healing(node, cause,
+                     node->answer.verdict == MEMBERSHIP_DELAYED ? HEALING_DELAYED : HEALING_WAITS,
                      "It waits for a majority to admit it again. Found: %s.%s%s", rejoin->reason,
                      note[0] == '\0' ? "" : " Last answer: ", note);
     } else if (rejoin->step == REJOIN_FETCHES) {
@@ -227,7 +242,7 @@ static void report(struct node *node, const char *note, bool is_refused)
     }
 }
 
-void node_rejoin_tick(struct node *node, const char *note, bool is_refused, uint64_t now_ms)
+void node_rejoin_tick(struct node *node, uint64_t now_ms)
 {
     /* A list without this node is from before it joined. */
     bool is_listed = node->raft_is_open && node_server(&node->raft.configuration, node->id) != NULL;
@@ -235,5 +250,5 @@ void node_rejoin_tick(struct node *node, const char *note, bool is_refused, uint
         node->options.dir->rejoin.is_possible = false;
     else if (is_listed && node->options.dir->rejoin.path[0] != '\0')
         keep_up(node, now_ms);
-    report(node, note, is_refused);
+    report(node);
 }

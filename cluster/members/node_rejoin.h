@@ -30,15 +30,17 @@ bool node_may_be_emptied(const struct node *node);
 /* Call it with each response. If this node's directory is new, but the response lists its name and
  * address, begins to heal and returns true. */
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response);
+/* Begins to heal if a response of its cluster shows that another id has this member's place. */
+void node_rejoin_if_replaced(struct node *node, const struct membership_response *response);
+/* An operator's script may run `members remove` and `members add` for an emptied node that has
+ * healed meanwhile. So that node asks again, and only `members add` lets it in. */
+void node_rejoin_if_removed(struct node *node);
 
 /* Returns NULL unless this node wants to replace its former id. */
-const struct former_life *node_former_life(const struct node *node);
-/* A node that has healed a short time ago does not ask at once. */
-bool node_rejoin_is_delayed(const struct node *node);
+const struct former_history *node_former_history(const struct node *node);
 /* A committed list of members has the new id. The node starts again, so raft must not begin. */
 void node_rejoin_admitted(struct node *node, const struct membership_response *admission);
 /* May it lack a part of the history that it has had? Then it must serve no chat. */
 bool node_is_rejoining(const struct node *node);
 
-/* `note` and `is_refused` are from node_join.h. */
-void node_rejoin_tick(struct node *node, const char *note, bool is_refused, uint64_t now_ms);
+void node_rejoin_tick(struct node *node, uint64_t now_ms);

@@ -3,10 +3,8 @@
 #include <errno.h>
 #include <ftw.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/log.h"
@@ -14,26 +12,25 @@
 #include "store/data_dir.h"
 #include "store/event_store.h"
 
-enum { PATH_SIZE = 512, FILE_MAX = 2 * REJOIN_VOTERS_SIZE, REPEAT_MS = 24 * 3600 * 1000 };
+enum { PATH_SIZE = 512, FILE_MAX = 2 * REJOIN_VOTERS_SIZE };
 
 /* ---- the file REJOIN ---- */
 
 int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
 {
-    const struct former_life *former = &rejoin->former;
+    const struct former_history *former = &rejoin->former;
     LOCAL_BUF(bytes, FILE_MAX);
     wire_put_u8(&bytes, (uint8_t)rejoin->step);
     buf_append(&bytes, former->cluster, sizeof former->cluster);
-    wire_put_u64(&bytes, former->id);
+    wire_put_u64(&bytes, rejoin->id);
     wire_put_u64(&bytes, former->number);
     buf_append(&bytes, &former->digest, sizeof former->digest);
-    wire_put_long_text(&bytes, slice_from(former->voters));
+    wire_put_long_text(&bytes, slice_from(rejoin->voters));
     wire_put_text(&bytes, slice_from(rejoin->node));
     wire_put_u8(&bytes, rejoin->is_private);
     wire_put_u8(&bytes, rejoin->was_empty);
     wire_put_u64(&bytes, rejoin->new_id);
     wire_put_u64(&bytes, rejoin->joined);
-    wire_put_u32(&bytes, rejoin->repeats);
     wire_put_u64(&bytes, (uint64_t)rejoin->done_at_ms);
     wire_put_text(&bytes, slice_from(rejoin->reason));
     return file_save_checked(rejoin->path, "REJOIN", &bytes, errmsg);
@@ -43,23 +40,22 @@ int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
 static int load(struct data_dir *dir, struct errmsg *errmsg)
 {
     struct rejoin *rejoin = &dir->rejoin;
-    struct former_life *former = &rejoin->former;
+    struct former_history *former = &rejoin->former;
     LOCAL_BUF(bytes, FILE_MAX);
     int rv = file_load_checked(dir->path, "REJOIN", &bytes, errmsg);
     if (rv != 0) return rv;
     struct wire wire = wire_of(buf_slice(&bytes));
     rejoin->step = (enum rejoin_step)wire_get_u8(&wire);
     wire_copy(&wire, former->cluster, sizeof former->cluster);
-    former->id = wire_get_u64(&wire);
+    rejoin->id = wire_get_u64(&wire);
     former->number = wire_get_u64(&wire);
     wire_copy(&wire, &former->digest, sizeof former->digest);
-    wire_to_string(&wire, wire_get_long_text(&wire), former->voters, sizeof former->voters);
+    wire_to_string(&wire, wire_get_long_text(&wire), rejoin->voters, sizeof rejoin->voters);
     wire_to_string(&wire, wire_get_text(&wire), rejoin->node, sizeof rejoin->node);
     rejoin->is_private = wire_get_u8(&wire) != 0;
     rejoin->was_empty = wire_get_u8(&wire) != 0;
     rejoin->new_id = wire_get_u64(&wire);
     rejoin->joined = wire_get_u64(&wire);
-    rejoin->repeats = wire_get_u32(&wire);
     rejoin->done_at_ms = (int64_t)wire_get_u64(&wire);
     wire_to_string(&wire, wire_get_text(&wire), rejoin->reason, sizeof rejoin->reason);
     return wire.failed || rejoin->step > REJOIN_FETCHES ? ERR_FORMAT : 0;
@@ -98,8 +94,6 @@ int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct
     if (rejoin->step == REJOIN_ASKS || rejoin->step == REJOIN_ADMITTED) return 0;
     log_error("this node joins again", "reason=%s",
               log_quote(quoted, sizeof quoted, slice_from(reason)));
-    bool is_soon = llabs(clock_wall_ms() - rejoin->done_at_ms) < REPEAT_MS;
-    rejoin->repeats = is_soon || rejoin->step != REJOIN_NONE ? rejoin->repeats + 1 : 0;
     rejoin->step = REJOIN_ASKS;
     rejoin->was_empty = is_empty;
     snprintf(rejoin->reason, sizeof rejoin->reason, "%s", reason);
@@ -119,7 +113,7 @@ static void on_old_damage(void *owner, const char *what)
 /* The members must be able to tell whether the old history is theirs. */
 static void look_at_history(struct data_dir *dir)
 {
-    struct former_life *former = &dir->rejoin.former;
+    struct former_history *former = &dir->rejoin.former;
     struct event_store *store;
     struct event_meta meta;
     struct errmsg errmsg;
@@ -131,7 +125,7 @@ static void look_at_history(struct data_dir *dir)
     event_store_meta(store, &meta);
     event_store_close(store);
     if (meta.number == 0) return;
-    if (former->id == 0) memcpy(former->cluster, meta.cluster, sizeof meta.cluster);
+    if (dir->rejoin.id == 0) memcpy(former->cluster, meta.cluster, sizeof meta.cluster);
     former->number = meta.number;
     former->digest = meta.digest;
 }
@@ -187,14 +181,14 @@ static bool fits_version(const struct data_dir *dir)
 {
     const struct rejoin *rejoin = &dir->rejoin;
     return dir->state == DATA_DIR_FORMED &&
-           (dir->raft_id == rejoin->former.id || dir->raft_id == rejoin->new_id) &&
+           (dir->raft_id == rejoin->id || dir->raft_id == rejoin->new_id) &&
            memcmp(dir->cluster, rejoin->former.cluster, sizeof dir->cluster) == 0;
 }
 
 void rejoin_follow_version(struct data_dir *dir)
 {
     struct rejoin *rejoin = &dir->rejoin;
-    rejoin->former.id = dir->raft_id;
+    rejoin->id = dir->raft_id;
     rejoin->is_private = dir->is_private;
     memcpy(rejoin->former.cluster, dir->cluster, sizeof dir->cluster);
 }
@@ -208,7 +202,8 @@ static int resume(struct data_dir *dir, bool may_heal, struct errmsg *errmsg)
     if (dir->raft_id != rejoin->new_id) rv = replace_data(dir, errmsg);
     if (rv != 0) return rv;
     rejoin->step = REJOIN_FETCHES;
-    rejoin->former.id = rejoin->new_id;
+    rejoin->id = rejoin->new_id;
+    rejoin->former.number = 0;
     return rejoin_save(rejoin, errmsg);
 }
 
@@ -240,7 +235,7 @@ static int read_files(struct data_dir *dir, const struct rejoin_options *options
     if (rv == 0) rejoin->is_private = dir->is_private;
     memcpy(rejoin->path, dir->path, sizeof rejoin->path);
     bool is_member = rv != 0 || dir->state == DATA_DIR_FORMED;
-    bool has_others = is_known ? rejoin->former.voters[0] != '\0' : options->has_others;
+    bool has_others = is_known ? rejoin->voters[0] != '\0' : options->has_others;
     rejoin->is_possible =
         options->may_heal && is_member && (has_others || rejoin->step != REJOIN_NONE);
     if (rv == 0 || !rejoin->is_possible) return rv;

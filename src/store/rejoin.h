@@ -18,12 +18,10 @@ struct data_dir;
 enum rejoin_step { REJOIN_NONE, REJOIN_ASKS, REJOIN_ADMITTED, REJOIN_FETCHES };
 enum { REJOIN_REASON_MAX = 240, REJOIN_VOTERS_SIZE = MEMBERS_MAX * (ADDRESS_MAX + 1) + 1 };
 
-struct former_life { /* the member that the directory belongs to; zeros mean unknown */
+struct former_history { /* what a healing node could still read; zeros: unknown */
     uint8_t cluster[16];
-    uint64_t id;
-    uint64_t number; /* of the newest event that is known of its history */
+    uint64_t number; /* of its newest event */
     struct digest digest;
-    char voters[REJOIN_VOTERS_SIZE]; /* the other voters' host:port, each followed by a space */
 };
 
 struct rejoin {
@@ -32,12 +30,13 @@ struct rejoin {
 
     /* The file has the rest. */
     enum rejoin_step step;
-    struct former_life former;
+    struct former_history former;
+    uint64_t id;                     /* of the member that the directory belongs to; 0: unknown */
+    char voters[REJOIN_VOTERS_SIZE]; /* the other voters' host:port, each followed by a space */
     char node[NODE_NAME_MAX + 1];
     bool is_private;
     bool was_empty;
     uint64_t new_id, joined; /* for the new VERSION */
-    uint32_t repeats;        /* earlier healings, each within a day of the next */
     int64_t done_at_ms;      /* when the last healing ended; 0: never */
     char reason[REJOIN_REASON_MAX];
 };

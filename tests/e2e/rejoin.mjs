@@ -88,7 +88,7 @@ async function healsAfter(node, damage) {
 const read = node => request(`${node.url}/api/rooms/tea/messages`).then(({ status }) => status);
 
 describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
-  test('heals at the start, later if it repeats, and leaks nothing', limit, async t => {
+  test('heals at the start, also a second time, and leaks nothing', limit, async t => {
     const cluster = await begin(t),
       [one, two, three] = cluster.nodes;
     assert.match((await healsAfter(one, damageVersion)).detail, /VERSION is damaged/);
@@ -100,7 +100,6 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
       await reaches(await node.start().ready(), 'done');
     }
     await healsAfter(one, node => wipe(node, 'raft'));
-    assert.match(one.log(), /lost its data 2 times in a row, so it waits 2 s/);
     assert.equal(await one.stop(), 0, one.logTail(60));
   });
 

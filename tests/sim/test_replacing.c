@@ -30,6 +30,12 @@ static void empty(unsigned place)
     nodes_boot_empty(place);
 }
 
+static void start_damaged(unsigned place)
+{
+    cluster.computers[place].disk.log.is_damaged = true;
+    nodes_start(place);
+}
+
 static bool is_ready(unsigned place)
 {
     struct cluster_status status;
@@ -152,6 +158,11 @@ static void a_disk_that_keeps_nothing_is_delayed(void **state)
     simulation_run(&cluster, 500);
     empty(place);
     WAIT_FOR(says(place, "lost its data 2 times"));
+    WAIT_FOR(cluster.computers[place].healing_steps[HEALING_EMPTY] == HEALING_DELAYED);
+    WAIT_FOR(is_ready(place));
+    nodes_stop(place);
+    start_damaged(place);
+    WAIT_FOR(says(place, "lost its data 3 times"));
     assert_votes(place);
 }
 
@@ -302,10 +313,17 @@ static void a_node_that_is_removed_halfway_waits_until_it_is_added(void **state)
     }
 }
 
-static void start_damaged(unsigned place)
+static void a_leader_that_has_just_healed_can_be_removed_and_added(void **state)
 {
-    cluster.computers[place].disk.log.is_damaged = true;
-    nodes_start(place);
+    begin(3);
+    unsigned place = nodes_follower();
+    heal_until(place, HAS_LOG);
+    WAIT_FOR(try_change(CHANGE_TRANSFER, place));
+    WAIT_FOR(try_change(CHANGE_REMOVE, place));
+    WAIT_FOR(says(place, "was removed"));
+    WAIT_FOR(try_change(CHANGE_ADD, place));
+    WAIT_FOR(try_change(CHANGE_PROMOTE, place));
+    assert_votes(place);
 }
 
 static void a_node_that_is_damaged_after_its_removal_keeps_its_data(void **state)
@@ -334,8 +352,50 @@ static void an_image_from_before_a_healing_heals_again(void **state)
     assert_votes(place);
 }
 
-/* Two machines go back to their images and write `others` messages. The third is damaged. */
-static void assert_refused(unsigned others, const char *words)
+/* The image has the new id, which has acknowledged a message since. Only the leader knows that. */
+static void an_image_from_before_raft_began_waits_after_a_boot(void **state)
+{
+    for (unsigned heals = 0; heals < 2; heals++) {
+        if (heals) nodes_end(NULL);
+        nodes_begin_healing(2 + heals, 16, UINT32_MAX);
+        unsigned head = leader(), away = nodes_follower();
+        unsigned place = heals ? 3 - head - away : nodes_add("tea-3");
+        empty(place);
+        WAIT_FOR(heals ? cluster.computers[place].dir.state == DATA_DIR_FORMED
+                       : says(place, "members add"));
+        nodes_take_image(place);
+        WAIT_FOR(heals || try_change(CHANGE_ADD, place));
+        WAIT_FOR(heals || try_change(CHANGE_PROMOTE, place));
+        simulation_run(&cluster, 3000);
+        computer_kill(&cluster.computers[away], false);
+        nodes_write_many(head, 1, "acknowledged");
+        computer_kill(&cluster.computers[head], false);
+        nodes_boot_image(place);
+        nodes_start(away);
+        simulation_run(&cluster, CHANCE_MS);
+        assert_null(nodes_leader());
+        assert_true(cluster.computers[place].node->rollback.file.booted_ms != 0);
+        nodes_start(head);
+        nodes_reach(1);
+    }
+}
+
+static void a_node_heals_again_if_all_others_forget_its_admission(void **state)
+{
+    begin(3);
+    cluster.boot_wait_ms = UINT32_MAX;
+    unsigned place = nodes_follower();
+    nodes_take_image((place + 1) % 3);
+    nodes_take_image((place + 2) % 3);
+    heal_until(place, ADMITTED);
+    nodes_take_image(place);
+    for (unsigned i = 0; i < 3; i++)
+        nodes_boot_image(i);
+    assert_votes(place);
+}
+
+/* Two machines go back to their images and write `others` messages. The third is off. */
+static void fork_history(unsigned others)
 {
     begin(3);
     nodes_take_image(0);
@@ -345,6 +405,11 @@ static void assert_refused(unsigned others, const char *words)
     nodes_boot_image(0);
     nodes_boot_image(1);
     nodes_write_many(leader(), others, "another history");
+}
+
+static void assert_refused(unsigned others, const char *words)
+{
+    fork_history(others);
     start_damaged(2);
     assert_int_equal(nodes_exit(2), 3);
     assert_non_null(strstr(cluster.computers[2].last_words, words));
@@ -354,6 +419,16 @@ static void assert_refused(unsigned others, const char *words)
 static void a_history_that_is_ahead_is_kept(void **state)
 {
     assert_refused(0, "It has 70 events, but the cluster has only 60");
+}
+
+static void a_command_does_not_admit_a_history_that_is_ahead(void **state)
+{
+    fork_history(0);
+    WAIT_FOR(try_change(CHANGE_REMOVE, 2));
+    start_damaged(2);
+    assert_false(try_change(CHANGE_ADD, 2));
+    assert_int_equal(nodes_exit(2), 3);
+    nodes_verify(2, 70);
 }
 
 static void a_history_that_differs_is_kept(void **state)
@@ -396,6 +471,10 @@ int main(int argc, char **argv)
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
         TEST(an_image_from_before_a_healing_heals_again),
+        TEST(a_leader_that_has_just_healed_can_be_removed_and_added),
+        TEST(an_image_from_before_raft_began_waits_after_a_boot),
+        TEST(a_node_heals_again_if_all_others_forget_its_admission),
+        TEST(a_command_does_not_admit_a_history_that_is_ahead),
         TEST(a_history_that_is_ahead_is_kept),
         TEST(a_history_that_differs_is_kept),
         TEST(the_history_of_another_cluster_is_kept),
