@@ -125,7 +125,8 @@ static const char *ticket_problem(const struct node *node, const struct join_tic
     return ticket->expires_s <= now_s() ? "has expired" : NULL;
 }
 
-static bool record(struct node *node, const struct join_ticket *ticket, const struct peer *peer)
+static bool record(struct node *node, const struct join_ticket *ticket, const struct peer *peer,
+                   enum stage stage)
 {
     struct used *place = NULL;
     int64_t trusted_s = trusted_date_now(node->clocks.date) / 1000;
@@ -136,7 +137,7 @@ static bool record(struct node *node, const struct join_ticket *ticket, const st
         if (used->expires_s == 0) place = used;
     }
     if (place == NULL || trusted_s < node->admissions->closed_until_s) return false;
-    *place = (struct used){ticket->id, ticket->expires_s, STAGE_ADDING, *peer};
+    *place = (struct used){ticket->id, ticket->expires_s, stage, *peer};
     if (save(node)) return true;
     *place = (struct used){0};
     return false;
@@ -170,7 +171,7 @@ static bool take(struct node *node, const struct join_ticket *ticket, const char
                    is_name ? "Another machine needs another --node-name. " : "");
         return false;
     }
-    if (record(node, ticket, &peer)) return true;
+    if (record(node, ticket, &peer, is_member ? STAGE_OVER : STAGE_ADDING)) return true;
     errmsg_set(why, "%s cannot record the token in %s/TOKENS. Make a token on another member",
                node->options.name, node->options.dir->path);
     return false;

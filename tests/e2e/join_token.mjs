@@ -195,3 +195,16 @@ test('a token brings back a member that has lost its whole directory', limit, as
 test('a token brings back a member that has lost only the secret', limit, async () => {
   assert.deepEqual(await loseAndInvite(cluster.nodes[1], 'secret'), { hasNewId: false });
 });
+
+test('a token gives no vote to a stand-by that has lost its directory', limit, async () => {
+  const node = await stranger(6);
+  fs.mkdirSync(node.dataDir, { mode: 0o700 });
+  fs.cpSync(path.join(cluster.nodes[1].dataDir, 'secret'), path.join(node.dataDir, 'secret'));
+  const member = `${first.name}=${first.address}`;
+  cluster.nodes.push(node.start(['--cluster-name', 'office', '--cluster-join', member]));
+  const added = await cluster.cli(['members', 'add', `${node.name}=${node.address}`]);
+  assert.equal(added.code, 0, added.err);
+  await loseAndInvite(await node.ready(), '.');
+  await join(7, await invite(cluster.up[0])); // the issuer handles its tokens in order
+  await votersAre(cluster, 'tea-1 tea-2 tea-3 tea-5 tea-7');
+});
