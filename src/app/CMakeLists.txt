@@ -1,4 +1,4 @@
-livetea_layer(app SOURCES config_commands.c dispatch.c serve.c shared_command.c
+livetea_layer(app SOURCES config_commands.c dispatch.c serve.c shared_command.c storage.c
     BELOW site api auth node setup import offline config pages live web cli cluster store chat base)
 
 add_executable(livetea main.c program.c)

@@ -28,7 +28,6 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -38,8 +37,8 @@
 #include <uv.h>
 
 #include "app/dispatch.h"
+#include "app/storage.h"
 #include "auth/nonces.h"
-#include "base/clock.h"
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -49,8 +48,6 @@
 #include "config/shared.h"
 #include "config/welcome.h"
 #include "node/domain/domain_thread.h"
-#include "node/domain/projector.h"
-#include "node/fatal.h"
 #include "node/files_thread.h"
 #include "node/push/push_thread.h"
 #include "node/search_thread.h"
@@ -71,21 +68,13 @@ struct generation { /* of the settings */
     struct buf welcome;
 };
 
-struct damage_msg { /* MSG_DAMAGED */
-    struct msg msg;
-    struct errmsg damage;
-};
-
 struct server {
     const struct config *config;          /* in use */
-    const struct config *first;           /* as at the start, so any thread may read it */
     struct generation *generation, *used; /* the newest, and the newest that has worked */
-    struct data_dir dir;
-    struct secret secret;
+    struct storage storage;
     struct nonces nonces;
     struct sign_in_services services;
     struct zones *zones;
-    struct event_store *event_store;
     struct domain_thread *domain;
     struct store_thread *store;
     struct files_thread *files;
@@ -121,7 +110,7 @@ static int load_wanted(const struct server *server, struct config *wanted, struc
     struct event_reader *reader = NULL;
     struct slice text = {NULL, 0};
     uint64_t number;
-    int rv = event_reader_once(&reader, server->event_store, NULL);
+    int rv = event_reader_once(&reader, server->storage.events, NULL);
     if (rv == 0) rv = event_reader_settings(reader, &number, &text);
     if (rv == 0 && text.len > 0 && shared_save(server->config, text) != 0)
         log_warn("shared settings not copied", "reason=\"%s\"", strerror(errno));
@@ -140,7 +129,7 @@ static int add_generation(struct server *server, struct errmsg *errmsg)
     server->generation = new;
     buf_init(&new->welcome, WELCOME_MAX);
     int rv = load_wanted(server, wanted, errmsg);
-    if (rv == 0) rv = welcome_write(&new->welcome, wanted, &server->secret, errmsg);
+    if (rv == 0) rv = welcome_write(&new->welcome, wanted, &server->storage.secret, errmsg);
     if (rv == 0) shared_take(&new->config, wanted, server->phase == OPENING, &new->report);
     if (new->report.problem[0] != '\0')
         log_warn("shared settings", "note=\"this node %s\"", new->report.problem);
@@ -307,9 +296,9 @@ static void look_at_secret(const struct server *server)
     }
     if (secret_read(&secret, path, &errmsg) != 0)
         log_warn("secret not read again", "reason=\"%s\"", errmsg.text);
-    else if (secret.count != server->secret.count ||
-             memcmp(secret.lens, server->secret.lens, sizeof secret.lens) != 0 ||
-             memcmp(secret.bytes, server->secret.bytes, sizeof secret.bytes) != 0)
+    else if (secret.count != server->storage.secret.count ||
+             memcmp(secret.lens, server->storage.secret.lens, sizeof secret.lens) != 0 ||
+             memcmp(secret.bytes, server->storage.secret.bytes, sizeof secret.bytes) != 0)
         log_warn("secret has changed", "note=\"it takes effect at the next start\"");
     crypto_forget(&secret, sizeof secret);
 }
@@ -417,128 +406,6 @@ static int exit_code_of(int rv)
     return 1;
 }
 
-enum { REBUILD_LOG_MS = 5000 };
-
-static void on_rebuilt(void *owner, uint64_t number, uint64_t of)
-{
-    uint64_t *told_ms = owner, now_ms = clock_ms();
-    if (now_ms - *told_ms < REBUILD_LOG_MS) return;
-    *told_ms = now_ms;
-    log_info("derived tables", "number=%" PRIu64 " of=%" PRIu64, number, of);
-}
-
-/* Rebuilds the tables that are derived from events, if another release wrote them, the last
- * rebuild did not finish, or a placeholder was replaced. */
-static int rebuild(const struct server *server, struct errmsg *errmsg)
-{
-    struct event_store *store = server->event_store;
-    struct event_store_damage damage;
-    uint64_t started_ms = clock_ms(), told_ms = started_ms;
-    if (!event_store_must_rebuild(store)) return 0;
-    log_info("derived tables are made again", "note=\"the node starts after that\"");
-    projector_forget(&server->dir);
-    int rv = event_store_rebuild(store, on_rebuilt, &told_ms, &damage, errmsg);
-    if (rv == 0) log_info("derived tables", "took_ms=%" PRIu64, clock_ms() - started_ms);
-    return rv;
-}
-
-/* Ends the process before damaged data can spread. The message says how to repair the node. */
-static _Noreturn void end_damaged(struct server *server, const char *error_message)
-{
-    char rejoin[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
-    snprintf(server->dir.node, sizeof server->dir.node, "%s", server->first->node.name);
-    data_dir_rejoin_words(&server->dir, server->first->cluster.advertise, rejoin);
-    snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
-    fatal(3, "data not usable", text);
-}
-
-/* Returns only if the node may heal. Any thread. */
-static void note_damage(struct server *server, const char *error_message)
-{
-    if (!server->first->cluster.heal) end_damaged(server, error_message);
-    struct damage_msg msg = {.msg.kind = MSG_DAMAGED};
-    errmsg_set(&msg.damage, "%s", error_message);
-    mailbox_send(&server->mailbox, mem_copy(&msg, sizeof msg));
-}
-
-static void on_damage(void *owner, const char *what)
-{
-    struct server *server = owner;
-    char error_message[512];
-    snprintf(error_message, sizeof error_message, "the history in %s is damaged: %s",
-             server->dir.path, what);
-    note_damage(server, error_message);
-}
-
-/* LMDB has crashed, maybe in a write, so this thread cannot go on. The next start heals. */
-static void on_fault(void *owner, const char *what)
-{
-    struct server *server = owner;
-    struct errmsg reason, errmsg;
-    errmsg_set(&reason, "the history in %s is damaged: %s", server->dir.path, what);
-    if (!server->dir.rejoin.is_possible) end_damaged(server, reason.text);
-    int rv = rejoin_begin(&server->dir, false, reason.text, &errmsg);
-    fatal(1, "the node heals at its next start", rv == 0 ? reason.text : errmsg.text);
-}
-
-/* All threads have stopped. Returns 0 if the node can start again. */
-static int heal(struct server *server)
-{
-    alarm(0); /* a rebuild may take minutes */
-    int rv = server->event_store == NULL
-                 ? ERR_DATA
-                 : event_store_mend_tables(server->event_store, &server->errmsg);
-    if (rv == 0) log_warn("derived tables were made again", "reason=\"%s\"", server->damage.text);
-    if (rv == 0 || rv == ERR_FULL) return rv;
-    if (!server->dir.rejoin.is_possible) end_damaged(server, server->damage.text);
-    return rejoin_begin(&server->dir, false, server->damage.text, &server->errmsg);
-}
-
-static int open_history(struct server *server, struct errmsg *errmsg)
-{
-    static char history[512];
-    data_dir_path(&server->dir, "history", history, sizeof history);
-    struct event_store_options options = {.dir = history,
-                                          .map_bytes = server->config->store.map_size,
-                                          .on_damage = on_damage,
-                                          .on_fault = on_fault,
-                                          .may_heal = server->config->cluster.heal,
-                                          .damage_owner = server};
-    int rv = event_store_open(&server->event_store, &options, errmsg);
-    if (rv == 0) rv = rebuild(server, errmsg);
-    if (rv == ERR_DATA) note_damage(server, errmsg->text);
-    return rv;
-}
-
-static int open_data(struct server *server, struct errmsg *errmsg)
-{
-    const struct config *config = server->config;
-    bool joins = config->cluster.join[0] != '\0';
-    struct rejoin_options options = {.path = config->node.data_dir,
-                                     .node = config->node.name,
-                                     .may_heal = config->cluster.heal,
-                                     .has_others = joins || config->cluster.peers_count > 1};
-    int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
-    if (rv == 0) rv = rejoin_open(&server->dir, &options, errmsg);
-    if (rv == ERR_FORMAT) end_damaged(server, errmsg->text);
-    if (rv != 0) return rv;
-
-    bool is_alone = config->cluster.peers_count == 0 && !joins;
-    if (server->secret.count == 0)
-        rv = is_alone ? secret_read_or_make(&server->secret, config->node.secret_file, errmsg)
-                      : secret_read(&server->secret, config->node.secret_file, errmsg);
-    if (rv != 0) return rv == ERR_FULL ? rv : ERR_CONFIG;
-
-    rv = open_history(server, errmsg);
-    if (rv != 0) return rv;
-
-    /* Without a cluster so far, the node binds the store later
-     * (cluster/members/node_bootstrap.h). */
-    enum data_dir_state state = server->dir.state;
-    if (state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING) return 0;
-    return event_store_bind(server->event_store, server->dir.cluster, errmsg);
-}
-
 /* Logs who may read /metrics. A new data directory may have made a node private that was open
  * before, and people who monitor it must notice. */
 static void log_readers(const struct config *config, const struct trusted_networks *trusted)
@@ -565,15 +432,15 @@ static int start_web(struct server *server, const struct trusted_networks *trust
                                          .files = files_thread_mailbox(server->files),
                                          .push = push_thread_mailbox(server->push),
                                          .main = &server->mailbox,
-                                         .store = server->event_store,
-                                         .secret = &server->secret,
+                                         .store = server->storage.events,
+                                         .secret = &server->storage.secret,
                                          .zones = server->zones,
                                          .search_filter = search_thread_filter(server->search),
                                          .drained = &server->drained};
         int rv = web_thread_start(&server->web[i], &web, errmsg);
         if (rv != 0) return rv;
-        server->apis[i] =
-            api_new(server->web[i], trusted, &server->secret, &server->nonces, &server->services);
+        server->apis[i] = api_new(server->web[i], trusted, &server->storage.secret, &server->nonces,
+                                  &server->services);
         struct conn_handler handler = api_handler(server->apis[i]);
         rv = web_thread_listen(server->web[i], &handler, errmsg);
         if (rv != 0) return rv;
@@ -584,43 +451,44 @@ static int start_web(struct server *server, const struct trusted_networks *trust
 static int start_threads(struct server *server, struct errmsg *errmsg)
 {
     const struct config *config = server->config;
-    struct trusted_networks trusted = trusted_networks_of(config, &server->dir, "/");
+    struct trusted_networks trusted = trusted_networks_of(config, &server->storage.dir, "/");
     struct domain_thread_options domain = {.config = config,
                                            .is_open = trusted.is_open,
-                                           .dir = &server->dir,
-                                           .store = server->event_store,
+                                           .dir = &server->storage.dir,
+                                           .store = server->storage.events,
                                            .version = LIVETEA_VERSION,
-                                           .secret = secret_slice(&server->secret, 0),
+                                           .secret = secret_slice(&server->storage.secret, 0),
                                            .welcome = buf_slice(&server->generation->welcome),
                                            .main = &server->mailbox};
     int rv = domain_thread_start(&server->domain, &domain, errmsg);
-    if (rv == ERR_DATA) note_damage(server, errmsg->text);
+    if (rv == ERR_DATA) storage_note_damage(&server->storage, errmsg->text);
     if (rv != 0) return rv;
     struct mailbox *domain_box = domain_thread_mailbox(server->domain);
 
     struct files_thread_options files = {.config = config,
-                                         .store = server->event_store,
+                                         .store = server->storage.events,
                                          .secret = domain.secret,
                                          .domain = domain_box};
     rv = files_thread_start(&server->files, &files, errmsg);
     if (rv != 0) return rv;
 
     struct push_thread_options push = {.config = config,
-                                       .store = server->event_store,
+                                       .store = server->storage.events,
                                        .zones = server->zones,
                                        .domain = domain_box};
     rv = push_thread_start(&server->push, &push, errmsg);
     if (rv != 0) return rv;
 
-    rv = search_thread_start(&server->search, server->event_store, config->search.memory, errmsg);
+    rv =
+        search_thread_start(&server->search, server->storage.events, config->search.memory, errmsg);
     if (rv == 0) rv = sign_in_services_start(&server->services, errmsg);
-    if (rv == 0) rv = webhooks_start(&server->webhooks, server->event_store, errmsg);
+    if (rv == 0) rv = webhooks_start(&server->webhooks, server->storage.events, errmsg);
     if (rv == 0) rv = use_generation(server, errmsg);
     if (rv == 0) rv = start_web(server, &trusted, errmsg);
     if (rv != 0) return rv;
     domain_thread_web(server->domain, server->web, server->web_count);
 
-    rv = store_thread_start(&server->store, server->event_store, domain_box, errmsg);
+    rv = store_thread_start(&server->store, server->storage.events, domain_box, errmsg);
     if (rv != 0) return rv;
 
     send_settings(server, NULL);
@@ -649,10 +517,16 @@ static void load_zones(struct server *server)
     }
 }
 
-static void on_pool(uv_work_t *work)
+static void open_on_pool(uv_work_t *work)
 {
     struct server *server = work->data;
-    server->open_rv = open_data(server, &server->errmsg);
+    server->open_rv = storage_open(&server->storage, &server->errmsg);
+}
+
+static void heal_on_pool(uv_work_t *work)
+{
+    struct server *server = work->data;
+    server->open_rv = storage_heal(&server->storage, server->damage.text, &server->errmsg);
 }
 
 static void on_opened(uv_work_t *work, int status)
@@ -669,7 +543,7 @@ static int start(struct server *server)
     server->phase = OPENING;
     server->domain = NULL;
     server->opening.data = server;
-    uv_queue_work(&server->loop, &server->opening, on_pool, on_opened);
+    uv_queue_work(&server->loop, &server->opening, open_on_pool, on_opened);
     if (is_first) load_zones(server); /* meanwhile */
     uv_run(&server->loop, UV_RUN_DEFAULT);
     if (server->is_damaged) return ERR_DATA;
@@ -679,6 +553,16 @@ static int start(struct server *server)
     reserves_keep_own(server->config);
     server->phase = RUNNING;
     return start_threads(server, &server->errmsg);
+}
+
+/* Checking the store may take minutes, so signals are handled meanwhile. */
+static int heal(struct server *server)
+{
+    alarm(0);
+    server->phase = OPENING;
+    uv_queue_work(&server->loop, &server->opening, heal_on_pool, on_opened);
+    uv_run(&server->loop, UV_RUN_DEFAULT);
+    return server->open_rv;
 }
 
 /* Lets `systemctl start` succeed: see sd_notify(3). It does not wait for a quorum. */
@@ -715,11 +599,10 @@ static void run_once(struct server *server)
         /* Some threads may already run, and there is no order to stop them in. */
         _exit(exit_code_of(rv));
     }
-    event_store_close(server->event_store);
-    data_dir_close(&server->dir);
+    storage_close(&server->storage);
     free_generations(server->generation);
     server->generation = NULL;
-    server->config = server->first;
+    server->config = server->storage.config;
     server->is_damaged = false;
     if (!server->must_end) alarm(0);
 }
@@ -727,7 +610,8 @@ static void run_once(struct server *server)
 int serve(const struct config *config)
 {
     struct server *server = mem_new(sizeof *server);
-    server->config = server->first = config;
+    server->config = server->storage.config = config;
+    server->storage.main = &server->mailbox;
 
     log_info("starting", "version=%s node=%s data=%s config=%s secret=%s", LIVETEA_VERSION,
              config->node.name, config->node.data_dir, config->file[0] == '\0' ? "-" : config->file,
@@ -757,7 +641,7 @@ int serve(const struct config *config)
     uv_sem_destroy(&server->drained);
     nonces_close(&server->nonces);
     zones_free(server->zones);
-    crypto_forget(&server->secret, sizeof server->secret);
+    crypto_forget(&server->storage.secret, sizeof server->storage.secret);
     mem_free(server);
     log_info("stopped", "node=%s", config->node.name);
     return 0;

@@ -13,7 +13,7 @@
  *   BOOT      where this node last ran (cluster/members/boot_file.h)
  *   ADDRESSES the members' addresses, once one has changed (cluster/members/node_members.h)
  *   raft/     libraft's log
- *   history/  the event store
+ *   history/  the event store, and FAULT after a crash in it (app/storage.c)
  *   projections  a checkpoint of the read models (projections/checkpoint.h); may be missing
  *   files/    uploaded files (file_store.h), unless files.dir is set
  *

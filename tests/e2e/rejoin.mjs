@@ -119,6 +119,15 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     for (const node of cluster.nodes) assert.equal(await node.stop(), 0, node.logTail(60));
   });
 
+  test('heals at the next start after LMDB has crashed', limit, async t => {
+    const [one, two] = (await begin(t)).nodes,
+      id = idOf(two);
+    fs.truncateSync(file(two, 'history/data.mdb'), 8192);
+    await one.say('tea', 'this makes it write');
+    assert.equal(await two.end(), 1, two.logTail());
+    await heals(two.start(), id);
+  });
+
   test('keeps its files and its privacy, and never looks like an open chat', limit, async t => {
     const cluster = await begin(t),
       [one, two, three] = cluster.nodes;

@@ -1,0 +1,150 @@
+#include "app/storage.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "node/domain/projector.h"
+#include "node/fatal.h"
+#include "store/event_store.h"
+
+enum { REBUILD_LOG_MS = 5000 };
+
+static void on_rebuilt(void *owner, uint64_t number, uint64_t of)
+{
+    uint64_t *told_ms = owner, now_ms = clock_ms();
+    if (now_ms - *told_ms < REBUILD_LOG_MS) return;
+    *told_ms = now_ms;
+    log_info("derived tables", "number=%" PRIu64 " of=%" PRIu64, number, of);
+}
+
+/* Rebuilds the tables that are derived from events, if another release wrote them, the last
+ * rebuild did not finish, or a placeholder was replaced. */
+static int rebuild(const struct storage *storage, struct errmsg *errmsg)
+{
+    struct event_store *store = storage->events;
+    struct event_store_damage damage;
+    uint64_t started_ms = clock_ms(), told_ms = started_ms;
+    if (!event_store_must_rebuild(store)) return 0;
+    log_info("derived tables are made again", "note=\"the node starts after that\"");
+    projector_forget(&storage->dir);
+    int rv = event_store_rebuild(store, on_rebuilt, &told_ms, &damage, errmsg);
+    if (rv == 0) log_info("derived tables", "took_ms=%" PRIu64, clock_ms() - started_ms);
+    return rv;
+}
+
+/* Ends the process before damaged data can spread. The message says how to repair the node. */
+static _Noreturn void end_damaged(struct storage *storage, const char *error_message)
+{
+    char rejoin[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
+    snprintf(storage->dir.node, sizeof storage->dir.node, "%s", storage->config->node.name);
+    data_dir_rejoin_words(&storage->dir, storage->config->cluster.advertise, rejoin);
+    snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
+    fatal(3, "data not usable", text);
+}
+
+void storage_note_damage(struct storage *storage, const char *error_message)
+{
+    if (!storage->config->cluster.heal) end_damaged(storage, error_message);
+    struct damage_msg msg = {.msg.kind = MSG_DAMAGED};
+    errmsg_set(&msg.damage, "%s", error_message);
+    mailbox_send(storage->main, mem_copy(&msg, sizeof msg));
+}
+
+static void on_damage(void *owner, const char *what)
+{
+    struct storage *storage = owner;
+    char error_message[512];
+    snprintf(error_message, sizeof error_message, "the history in %s is damaged: %s",
+             storage->dir.path, what);
+    storage_note_damage(storage, error_message);
+}
+
+/* LMDB has crashed, maybe in a write, so this thread cannot go on. The next start heals. It
+ * learns that from history/FAULT, because the domain thread may be writing REJOIN. */
+static void on_fault(void *owner, const char *what)
+{
+    struct storage *storage = owner;
+    struct errmsg reason, errmsg;
+    errmsg_set(&reason, "the history in %s is damaged: %s", storage->dir.path, what);
+    if (!storage->dir.rejoin.is_possible) end_damaged(storage, reason.text);
+    int rv = file_save(storage->history, "FAULT", slice_from(reason.text), &errmsg);
+    fatal(1, "the node heals at its next start", rv == 0 ? reason.text : errmsg.text);
+}
+
+int storage_heal(struct storage *storage, const char *damage, struct errmsg *errmsg)
+{
+    int rv = storage->events == NULL ? ERR_DATA : event_store_mend_tables(storage->events, errmsg);
+    if (rv == 0) log_warn("derived tables were made again", "reason=\"%s\"", damage);
+    if (rv == 0 || rv == ERR_FULL) return rv;
+    if (!storage->dir.rejoin.is_possible) end_damaged(storage, damage);
+    return rejoin_begin(&storage->dir, false, damage, errmsg);
+}
+
+/* Returns ERR_DATA, but only once, if on_fault has ended the last process. */
+static int take_fault(const struct storage *storage, struct errmsg *errmsg)
+{
+    char path[512];
+    LOCAL_BUF(reason, sizeof errmsg->text);
+    data_dir_path(&storage->dir, "history/FAULT", path, sizeof path);
+    if (file_load(path, &reason, NULL) != 0) return 0;
+    (void)unlink(path);
+    if (!storage->dir.rejoin.is_possible || reason.len == 0) return 0;
+    return errmsg_fail(errmsg, ERR_DATA, "%.*s", (int)reason.len, reason.at);
+}
+
+static int open_history(struct storage *storage, struct errmsg *errmsg)
+{
+    data_dir_path(&storage->dir, "history", storage->history, sizeof storage->history);
+    struct event_store_options options = {.dir = storage->history,
+                                          .map_bytes = storage->config->store.map_size,
+                                          .on_damage = on_damage,
+                                          .on_fault = on_fault,
+                                          .may_heal = storage->config->cluster.heal,
+                                          .damage_owner = storage};
+    int rv = take_fault(storage, errmsg);
+    if (rv == 0) rv = event_store_open(&storage->events, &options, errmsg);
+    if (rv == 0) rv = rebuild(storage, errmsg);
+    if (rv == ERR_DATA) storage_note_damage(storage, errmsg->text);
+    return rv;
+}
+
+int storage_open(struct storage *storage, struct errmsg *errmsg)
+{
+    const struct config *config = storage->config;
+    bool joins = config->cluster.join[0] != '\0';
+    struct rejoin_options options = {.path = config->node.data_dir,
+                                     .node = config->node.name,
+                                     .may_heal = config->cluster.heal,
+                                     .has_others = joins || config->cluster.peers_count > 1};
+    int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
+    if (rv == 0) rv = rejoin_open(&storage->dir, &options, errmsg);
+    if (rv == ERR_FORMAT) end_damaged(storage, errmsg->text);
+    if (rv != 0) return rv;
+
+    bool is_alone = config->cluster.peers_count == 0 && !joins;
+    if (storage->secret.count == 0)
+        rv = is_alone ? secret_read_or_make(&storage->secret, config->node.secret_file, errmsg)
+                      : secret_read(&storage->secret, config->node.secret_file, errmsg);
+    if (rv != 0) return rv == ERR_FULL ? rv : ERR_CONFIG;
+
+    rv = open_history(storage, errmsg);
+    if (rv != 0) return rv;
+
+    /* Without a cluster so far, the node binds the store later
+     * (cluster/members/node_bootstrap.h). */
+    enum data_dir_state state = storage->dir.state;
+    if (state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING || state == DATA_DIR_JOINING) return 0;
+    return event_store_bind(storage->events, storage->dir.cluster, errmsg);
+}
+
+void storage_close(struct storage *storage)
+{
+    event_store_close(storage->events);
+    storage->events = NULL;
+    data_dir_close(&storage->dir);
+}
