@@ -25,8 +25,8 @@ struct former_history { /* what a healing node could still read; zeros: unknown 
 };
 
 struct rejoin {
-    _Atomic bool is_possible; /* healing is allowed, and others vote; any thread may read it */
-    char path[256];           /* of the data directory, also during REJOIN_ASKS */
+    bool is_possible; /* healing is allowed, and there are other voters */
+    char path[256];   /* of the data directory, also during REJOIN_ASKS */
 
     /* The file has the rest. */
     enum rejoin_step step;
