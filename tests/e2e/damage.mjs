@@ -141,7 +141,12 @@ describe('P12: a damaged node', () => {
   // ---- the raft log ----
   refused('a bit in a closed segment', () => flip(closed()[0], fs.statSync(closed()[0]).size >> 1), /\d+-\d+.*(checksum|corrupt|damaged)/);
   refused('a closed segment that is cut', () => cut(closed().at(-1), -40), /raft/);
-  refused('a closed segment that is missing', () => fs.rmSync(closed().at(-1)), /is behind|missing|ends at entry|damaged/);
+  refused('a closed segment that is missing', () => {
+    const segment = closed().at(-1), last = Number(segment.split('-').at(-1));
+    // With a snapshot that ends at the same entry, nothing would be missing.
+    for (const file of [segment, ...segments(new RegExp(`^snapshot-\\d+-${last}-`))])
+      fs.rmSync(file);
+  }, /is behind|missing|ends at entry|damaged/);
   refused('a bit in the middle of an open segment', () => flip(open()[0], 200), /open-\d+ is damaged/);
   refused('a bit in the last batch of an open segment', () => {
     const bytes = fs.readFileSync(open()[0]);
