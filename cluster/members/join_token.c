@@ -37,7 +37,8 @@ void join_key(uint8_t key[JOIN_KEY_SIZE], struct slice secret,
 
 struct join_ticket join_ticket_read(const uint8_t ticket[JOIN_TICKET_SIZE])
 {
-    return (struct join_ticket){.id = little_load(ticket, 8),
+    return (struct join_ticket){.id = little_load_u32(ticket),
+                                .set_back = little_load_u32(ticket + 4),
                                 .issuer = little_load_u32(ticket + 8),
                                 .expires_s = little_load_u32(ticket + 12)};
 }
@@ -47,7 +48,8 @@ void join_token_add(struct buf *out, const struct join_ticket *ticket, struct sl
 {
     uint8_t key[JOIN_KEY_SIZE];
     LOCAL_BUF(bytes, JOIN_TOKEN_MAX);
-    wire_put_u64(&bytes, ticket->id);
+    wire_put_u32(&bytes, ticket->id);
+    wire_put_u32(&bytes, ticket->set_back);
     wire_put_u32(&bytes, ticket->issuer);
     wire_put_u32(&bytes, ticket->expires_s);
     join_key(key, secret, (const uint8_t *)bytes.at);

@@ -1,7 +1,7 @@
 /* Join tokens: each lets one new node into the cluster (node_admit.h, redeem.h).
  *
  *   token    "lvj_" and, in base64url: ticket 16 | key 20 | check 4 | the issuer's host:port
- *   ticket   random id u64 | issuer u32 | expiry u32, in seconds since 1970
+ *   ticket   random id u32 | set_back u32 | issuer u32 | expiry u32, in seconds since 1970
  *   key      the start of HMAC-SHA-256(the cluster's secret, "join" | ticket)
  *   check    the start of the SHA-256 of the other fields; finds mistakes in copying
  *
@@ -23,8 +23,9 @@ enum {
 };
 
 struct join_ticket {
-    uint64_t id;
-    uint32_t issuer; /* join_issuer of the only node that accepts it */
+    uint32_t id;
+    uint32_t set_back; /* the low half of chat.set_back_ms; random up to release 0.4.0 */
+    uint32_t issuer;   /* join_issuer of the only node that accepts it */
     uint32_t expires_s;
 };
 

@@ -15,14 +15,14 @@ enum {
     FILE_MAX = USED_MAX * (SELF_SIZE + 32),
     START_S = 3600, /* after its token has expired, a node may take this long to start */
     STEP_MS = 250,
+    CLOCK_STEP_MAX_S = 60,
     TAKE_OVER_MS = 7000 /* enough for a leader to notice that a member is silent */
 };
 
 enum stage { STAGE_OVER, STAGE_ADDING, STAGE_PROMOTING };
 
 struct used {
-    uint64_t id;
-    uint32_t expires_s;
+    uint32_t id, expires_s;
     enum stage stage;
     struct peer peer;
 };
@@ -67,7 +67,7 @@ static bool decode(struct admissions *admissions, struct wire wire)
 {
     for (size_t i = 0; i < USED_MAX && wire.rest.len > 0; i++) {
         struct used *used = &admissions->used[i];
-        used->id = wire_get_u64(&wire);
+        used->id = (uint32_t)wire_get_u64(&wire);
         used->expires_s = wire_get_u32(&wire);
         uint8_t stage = wire_get_u8(&wire);
         wire_to_string(&wire, wire_get_text(&wire), used->peer.name, sizeof used->peer.name);
@@ -122,6 +122,10 @@ static const char *ticket_problem(const struct node *node, const struct join_tic
     }
     if (ticket->issuer != join_issuer(node->options.dir->cluster, node->id))
         return "was made by another node, or before a restore";
+    uint32_t set_back = (uint32_t)node->options.chat->set_back_ms;
+    bool is_from_future = ticket->expires_s > now_s() + JOIN_TOKEN_MAX_S + CLOCK_STEP_MAX_S;
+    if (is_from_future || (set_back != 0 && ticket->set_back != set_back))
+        return "was made before the date was corrected";
     return ticket->expires_s <= now_s() ? "has expired" : NULL;
 }
 

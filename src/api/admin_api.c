@@ -171,6 +171,7 @@ static void respond_join_token(struct request_context *ctx, int64_t lifetime_s)
     const struct cluster_status *cluster = &ctx->thread->report->cluster;
     const char *address = ctx->thread->config->cluster.advertise;
     struct join_ticket ticket = {.issuer = join_issuer(cluster->id, cluster->raft_id),
+                                 .set_back = (uint32_t)ctx->thread->report->set_back_ms,
                                  .expires_s = (uint32_t)(clock_wall_ms() / 1000 + lifetime_s + 1)};
     crypto_random(&ticket.id, sizeof ticket.id);
     struct buf *body = context_begin_json(ctx);

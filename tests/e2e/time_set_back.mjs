@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Cluster, run } from '../lib/cluster.mjs';
+import { Cluster, freePorts, run } from '../lib/cluster.mjs';
 import { send, sendFiles, upload } from '../lib/files.mjs';
 import { assertError } from '../lib/http.mjs';
 import { NodeClock } from '../lib/node_clock.mjs';
@@ -173,6 +173,34 @@ test('no credential is prolonged, and no upload is revived', limit, async t => {
   await chat.restartAt(31);
   assertError(await ask(node, 'GET /api/me', session), 401);
   assert.ok(!(await invites()));
+});
+
+test('a join token from the wrong date is refused', limit, async t => {
+  const chat = await Chat.open(t);
+  const invite = async () => (await chat.cli('members', 'invite')).trim();
+  // The name is taken, so a valid token is refused too, but for that reason.
+  async function refusalOf(token) {
+    const [http, cluster] = await freePorts(2);
+    const { err } = await run([
+      'serve',
+      `--node-name=${chat.node.name}`,
+      `--node-data-dir=${path.join(chat.cluster.dir, 'new')}`,
+      `--http-listen=127.0.0.1:${http}`,
+      `--cluster-listen=127.0.0.1:${cluster}`,
+      `--cluster-join-token=${token}`,
+    ]);
+    return err;
+  }
+  for (const days of [400, 0.5]) {
+    await chat.restartAt(days);
+    const token = await invite();
+    if (days < 1) await chat.say('tea ahead');
+    await chat.restartAt(0);
+    await chat.sayOnTime('tea after');
+    assert.match(await refusalOf(token), /before the date was corrected/);
+  }
+  await chat.restartAt(0);
+  assert.match(await refusalOf(await invite()), /The token is still valid/);
 });
 
 test('a bot from the wrong date keeps its direct conversation', limit, async t => {
