@@ -124,9 +124,21 @@ static bool has_warning(const struct cluster_status *cluster)
     return false;
 }
 
+/* They follow the present leader, but may not have enough of the log to elect the next one. */
+static members rejoining(const struct cluster_status *cluster)
+{
+    members set = 0;
+    for (size_t i = 0; i < cluster->members_count; i++) {
+        const struct healing *of = cluster->members[i].healings.of;
+        if (healing_is_open(&of[HEALING_EMPTY]) || healing_is_open(&of[HEALING_DAMAGED]))
+            set |= bit(i);
+    }
+    return set;
+}
+
 struct quorum quorum_of(const struct cluster_status *cluster)
 {
-    members known = heard(cluster);
+    members known = heard(cluster) & ~rejoining(cluster);
     struct quorum quorum = {.goes_on = cluster->superseded_by[0] == '\0' &&
                                        goes_on(cluster, running(cluster)),
                             .has_warning = has_warning(cluster),

@@ -432,6 +432,17 @@ static void ask_back(struct node *node, const struct membership_question *questi
         ask_one(node->asking, self_address(question->self));
 }
 
+/* A moved node takes its old address in a response to mean that its original still runs. */
+static void take_address(struct node *node, const struct membership_question *question,
+                         struct membership_response *response)
+{
+    if (question->id == node->id || !node_met(node, question->id, question->self)) return;
+    for (size_t i = 0; i < response->members_count; i++) {
+        struct listed_member *member = &response->members[i];
+        if (member->id == question->id) memcpy(member->self, question->self, sizeof member->self);
+    }
+}
+
 static int on_question(struct inquiry *inquiry, struct slice bytes)
 {
     struct node *node = inquiry->asking->node;
@@ -444,7 +455,7 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     fill_response(node, &response);
     membership_judge(&response, &question);
     if (response.verdict == MEMBERSHIP_ADMITTED && question.joined > 0)
-        (void)node_met(node, question.id, question.self);
+        take_address(node, &question, &response);
     bool is_new = !cluster_id_is_set(question.cluster);
     bool may_come = response.index > 0 && !membership_is_too_old(&response, &question);
     if (is_new && response.verdict == MEMBERSHIP_WAIT && may_come)
