@@ -55,7 +55,7 @@ after(async () => {
 
 test('two people in one browser stay themselves across failovers and reloads', limit, async () => {
   const {
-    commands: [up, kill, heal, down, ...more],
+    commands: [up, kill, heal, wipe, down, ...more],
     people,
     clusterPage,
   } = readSteps();
@@ -117,6 +117,8 @@ test('two people in one browser stay themselves across failovers and reloads', l
     await bothWrite('Reloaded', '2 of 3');
     await type(heal);
   }
+  await type(wipe);
+  await bothWrite('Healed', '3 of 3');
   await namesItsNode(await tabs[0].open(clusterPage), '3 of 3');
   await tabs[0].context.close();
   await type(down);
