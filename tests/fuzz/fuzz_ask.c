@@ -295,7 +295,7 @@ static void give_answer(struct slice bytes)
 static void look_at_joining(void)
 {
     struct node *node = world.joining.node;
-    check_line(slice_from(node_join_note(node)));
+    check_line(slice_from(node->answer.note));
     FUZZ_HOLDS(node->members.told_count <= MEMBERS_MAX);
     for (size_t i = 0; i < node->members.told_count; i++)
         check_line(slice_from(node->members.told[i].self));
