@@ -22,7 +22,7 @@ enum {
 enum stage { STAGE_OVER, STAGE_ADDING, STAGE_PROMOTING };
 
 struct used {
-    uint32_t id, expires_s;
+    uint32_t id, set_back, expires_s;
     enum stage stage;
     struct peer peer;
 };
@@ -51,7 +51,8 @@ static bool save(const struct node *node)
     for (size_t i = 0; i < USED_MAX; i++) {
         const struct used *used = &node->admissions->used[i];
         if (used->expires_s == 0) continue;
-        wire_put_u64(&bytes, used->id);
+        wire_put_u32(&bytes, used->id);
+        wire_put_u32(&bytes, used->set_back);
         wire_put_u32(&bytes, used->expires_s);
         wire_put_u8(&bytes, (uint8_t)used->stage);
         wire_put_text(&bytes, slice_from(used->peer.name));
@@ -67,7 +68,8 @@ static bool decode(struct admissions *admissions, struct wire wire)
 {
     for (size_t i = 0; i < USED_MAX && wire.rest.len > 0; i++) {
         struct used *used = &admissions->used[i];
-        used->id = (uint32_t)wire_get_u64(&wire);
+        used->id = wire_get_u32(&wire);
+        used->set_back = wire_get_u32(&wire);
         used->expires_s = wire_get_u32(&wire);
         uint8_t stage = wire_get_u8(&wire);
         wire_to_string(&wire, wire_get_text(&wire), used->peer.name, sizeof used->peer.name);
@@ -141,7 +143,7 @@ static bool record(struct node *node, const struct join_ticket *ticket, const st
         if (used->expires_s == 0) place = used;
     }
     if (place == NULL || trusted_s < node->admissions->closed_until_s) return false;
-    *place = (struct used){ticket->id, ticket->expires_s, stage, *peer};
+    *place = (struct used){ticket->id, ticket->set_back, ticket->expires_s, stage, *peer};
     if (save(node)) return true;
     *place = (struct used){0};
     return false;

@@ -7,7 +7,8 @@
  * A node with a silent member's name and address needs no adding: it heals (node_askers.h).
  *
  *   response   length u32 | accepted u8 | the welcome, or a sentence
- *   TOKENS     for each: id u64 | expiry u32 | stage u8 | name text | length u32 | host:port
+ *   TOKENS     for each: id u32 | set_back u32 | expiry u32 | stage u8 | name text | length u32
+ *              | host:port
  *
  * Only the issuer accepts a token, so nodes need not agree on whether it was used.
  */
