@@ -75,8 +75,10 @@ int proposal_run(const struct args *args, const struct proposal *proposal)
     if (code == 0 && proposal->done != NULL) {
         if (!args_has(args, "yes")) code = cli_confirm(args->cli, admin.command);
         if (code == 0) code = request(&admin, proposal, true);
-        if (code == 0) fprintf(args->cli->out, "%s\n", proposal->done);
-        if (code == 0) diagnosis_print_stale(&admin);
+        if (code == 0) {
+            fprintf(args->cli->out, "%s\n", proposal->done);
+            diagnosis_print_stale(&admin);
+        }
     }
     return cli_finish(args->cli, code);
 }

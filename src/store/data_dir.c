@@ -248,8 +248,10 @@ int data_dir_mark(struct data_dir *dir, enum data_dir_state state, struct errmsg
     assert(!checked.overflowed);
 
     int rv = file_save(dir->path, "VERSION", buf_slice(&checked), errmsg);
-    if (rv == 0) dir->state = state;
-    if (rv == 0) dir->has_checksum = true;
+    if (rv == 0) {
+        dir->state = state;
+        dir->has_checksum = true;
+    }
     return rv;
 }
 

@@ -120,8 +120,10 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     if (rv == 0) rv = restore_rooms(reader, chat, marks.number);
     if (rv == 0) rv = event_reader_deletions(reader, &chat->deletions);
     if (rv == 0) rv = event_reader_settings(reader, &chat->last_settings, &(struct slice){0});
-    if (rv == 0) chat->set_back_ms = set_backs_total_ms(event_reader_set_backs(reader));
-    if (rv == 0) rv = restore_window(reader, chat, marks.number);
+    if (rv == 0) {
+        chat->set_back_ms = set_backs_total_ms(event_reader_set_backs(reader));
+        rv = restore_window(reader, chat, marks.number);
+    }
     if (rv == 0) rv = restore_last_messages(reader, chat);
     if (rv == 0) chat_restore(chat, marks.number, marks.index, marks.at_ms, &marks.digest);
     event_reader_close(reader);
