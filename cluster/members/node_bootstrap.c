@@ -304,7 +304,7 @@ void node_bootstrap_too_late(const struct node *node, const char *formed)
 
 bool node_bootstrap_step(struct node *node)
 {
-    struct bootstrap_peer others[2 * MEMBERS_MAX];
+    struct bootstrap_peer others[2 * MEMBERS_MAX] = {{0}};
     const struct data_dir *dir = node->options.dir;
     const char *waits_for;
     struct errmsg errmsg;
