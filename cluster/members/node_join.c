@@ -450,6 +450,7 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     struct membership_response response;
     int rv = membership_question_decode(&question, bytes);
     if (rv != 0) return rv;
+    node_members_asked(node, &question);
     node_rollback_asked(node, &question);
     ask_back(node, &question);
     fill_response(node, &response);

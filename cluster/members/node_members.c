@@ -39,13 +39,22 @@ bool node_has_member(const struct node *node, uint64_t id)
     return node_told(node, id) != NULL;
 }
 
+void node_members_asked(struct node *node, const struct membership_question *question)
+{
+    const struct raft *raft = &node->raft;
+    if (node->raft_is_open && question->joined == raft->configuration_uncommitted_index &&
+        node_server(&raft->configuration, question->id) != NULL &&
+        node_server(&raft->configuration_committed, question->id) == NULL)
+        node->members.proven_index = question->joined;
+}
+
 /* After a restart, raft does not know that its newest list is committed, but the directory may. */
 const struct raft_configuration *node_committed_list(const struct node *node, uint64_t *index)
 {
     const struct raft *raft = &node->raft;
     *index = raft->configuration_uncommitted_index;
-    bool is_known =
-        *index <= node->options.meta.raft_durable || *index <= node->options.dir->joined;
+    bool is_known = *index <= node->options.meta.raft_durable ||
+                    *index <= node->options.dir->joined || *index == node->members.proven_index;
     if (*index != 0 && is_known) return &raft->configuration;
     *index = raft->configuration_committed_index;
     return &raft->configuration_committed;

@@ -31,6 +31,7 @@ struct members { /* only node_members.c changes it */
     struct reported_member reported[MEMBERS_MAX];
     size_t reported_count;
     uint64_t reported_index; /* its entry in the log; 0: none yet */
+    uint64_t proven_index;   /* of a list that its new member knows as committed; 0: none */
     uint64_t uncommitted_ms; /* since when the newest list is not committed; 0: it is */
     bool is_uncommitted_logged;
     bool is_removed; /* this node is no longer a member, and has reported it */
@@ -49,6 +50,8 @@ void node_take_told(struct node *node, const struct membership_response *respons
 void node_take_newer(struct node *node, const struct membership_response *response);
 /* Records that a new member has stored its first entry. */
 void node_note_begun(struct node *node);
+/* Call it with each question. Only a committed list admits a node, so a new member proves that. */
+void node_members_asked(struct node *node, const struct membership_question *question);
 /* Marks the directory as removed, and calls on_removed. Only the first call does anything. */
 void node_was_removed(struct node *node);
 
