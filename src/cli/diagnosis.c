@@ -105,10 +105,11 @@ void diagnosis_print_stale(struct admin *admin)
     for (size_t i = 0; i < json_count(members); i++) {
         LOCAL_BUF(name, CAUSE_MAX);
         text_add_plain(&name, json_text(json_at(members, i), "name"));
-        if (name.len > 0 && json_flag(json_at(members, i), "stale"))
+        if (name.len > 0 && json_flag(json_at(members, i), "stale")) {
             admin_report(
                 admin, 0,
                 "%.*s may not know this yet. If people can still reach that node, stop it.",
                 (int)name.len, name.at);
+        }
     }
 }

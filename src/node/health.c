@@ -125,11 +125,12 @@ static void add_replacement(char out[HEALTH_SUMMARY_MAX], const struct cluster_s
         if (!member->is_voter && member->state == MEMBER_FOLLOWER && !member->is_disk_full)
             spare = member->name;
     }
-    if (lost != NULL && spare != NULL)
+    if (lost != NULL && spare != NULL) {
         add(out,
             " If %s is lost for good, run livetea members remove %s, then livetea members promote "
             "%s.",
             lost, lost, spare);
+    }
 }
 
 static bool is_split(const struct cluster_status *cluster)

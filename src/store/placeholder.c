@@ -100,7 +100,7 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
                      struct event *message)
 {
-    MDB_val key, id;
+    MDB_val key = {0}, id = {0};
     struct changes changes;
     struct event edit;
     if (!find_key(txn, store->streams, number, &key)) return ERR_UNREADABLE;

@@ -16,7 +16,7 @@ enum {
 
 const char *exception_words(enum exception exception)
 {
-#define EXCEPTION_WORDS(name, words) [name] = words,
+#define EXCEPTION_WORDS(name, words) [name] = (words),
     static const char *const names[] = {EXCEPTION_TABLE(EXCEPTION_WORDS)};
 #undef EXCEPTION_WORDS
     return names[exception];

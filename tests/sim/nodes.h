@@ -51,9 +51,9 @@ bool nodes_others_lead(const struct computer *not_this);
 
 /* Runs until the condition is true. If it is not after a minute, the test fails, and prints what
  * the nodes know. */
-#define WAIT_FOR(condition)                                         \
-    for (uint64_t begun_ms = cluster.schedule.now_ms; !(condition); \
-         nodes_turn(begun_ms, #condition))
+#define WAIT_FOR(condition)                                          \
+    for (uint64_t begun_ms = cluster.schedule.now_ms; !(condition);) \
+    nodes_turn(begun_ms, #condition)
 
 /* Runs for a millisecond. For WAIT_FOR. */
 void nodes_turn(uint64_t begun_ms, const char *condition);

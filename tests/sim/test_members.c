@@ -652,7 +652,7 @@ static void an_address_for_listening_is_not_taken(void **state)
         snprintf(cluster.computers[1].address, sizeof cluster.computers[1].address, "%s",
                  useless[i]);
         nodes_start(1);
-        WAIT_FOR(all_see(3)); /* NOLINT(bugprone-suspicious-semicolon): the macro is a loop */
+        WAIT_FOR(all_see(3));
         prove(1);
     }
 }
