@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -408,4 +409,37 @@ int __wrap_file_list(const char *path, file_name_fn on_name, void *owner, struct
         on_name(owner, names.at + at);
     buf_close(&names);
     return 0;
+}
+
+enum { WALKED_MAX = 64 };
+
+static struct walked {
+    char path[512];
+    struct stat status;
+    int kind;
+    struct FTW place;
+} walked[WALKED_MAX];
+static size_t walked_count;
+
+static int add_walked(const char *path, const struct stat *status, int kind, struct FTW *place)
+{
+    if (walked_count == WALKED_MAX) abort();
+    struct walked *one = &walked[walked_count++];
+    *one = (struct walked){.status = *status, .kind = kind, .place = *place};
+    snprintf(one->path, sizeof one->path, "%s", path);
+    return 0;
+}
+
+typedef int (*walk_fn)(const char *path, const struct stat *status, int kind, struct FTW *place);
+
+/* Walks the whole tree first, for the same reason. */
+WRAP(int, nftw, const char *path, walk_fn on_file, int descriptors, int flags);
+int __wrap_nftw(const char *path, walk_fn on_file, int descriptors, int flags)
+{
+    if (process_now() == NULL) return __real_nftw(path, on_file, descriptors, flags);
+    walked_count = 0;
+    int rv = __real_nftw(path, add_walked, descriptors, flags);
+    for (size_t i = 0; rv == 0 && i < walked_count; i++)
+        rv = on_file(walked[i].path, &walked[i].status, walked[i].kind, &walked[i].place);
+    return rv;
 }
