@@ -45,7 +45,7 @@ foreach(function
         clock_ns clock_ms clock_wall_ms crypto_random log_enabled log_line # process.c
         EVP_CIPHER_CTX_new EVP_CIPHER_CTX_free
         getaddrinfo scan_forget_beginning                                  # names.c, raft_disk.c
-        write ftruncate fsync unlink link mkdir statvfs file_list nftw          # file_disk.c
+        write ftruncate fsync unlink link mkdir statvfs file_list nftw     # file_disk.c
         change_allowed                                                     # checker_files.c
         fallocate formats_common propose_pump)                             # computer.c
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
