@@ -621,23 +621,13 @@ static bool is_away(const struct overview *overview, struct slice node)
     return false;
 }
 
-/* False if all machines were restored from images that end before this event. */
-static bool may_arrive(const struct overview *overview, uint64_t number)
-{
-    if (overview == NULL || overview->health != HEALTH_OK) return true;
-    for (size_t i = 0; i < overview->nodes_count; i++)
-        if (overview->nodes[i].number >= number) return overview->number < number;
-    return false;
-}
-
 static void fill_strip(struct room_page *view, const struct chat_model *model)
 {
     const struct live *live = model->visitor.live;
     struct slice before = served_by(live);
     /* Shown until this node has the messages that the page showed before, so that nobody thinks
      * they are lost. */
-    bool is_behind = model->awaited > shared_of(live)->newest &&
-                     may_arrive(shared_of(live)->sidebar.overview, model->awaited);
+    bool is_behind = model->awaited > shared_of(live)->newest;
     /* Says so only if that node is away: a short network failure can also move a page. */
     if (model->moved_until_ms != 0 && is_away(shared_of(live)->sidebar.overview, before)) {
         int len = snprintf(view->strip_text, sizeof view->strip_text,

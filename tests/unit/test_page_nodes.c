@@ -6,7 +6,6 @@ static void show_first_node(enum member_state state)
     struct shared *bytes;
     struct overview *overview = new_overview(&bytes);
     overview->nodes[0].state = state;
-    if (state == MEMBER_AWAY) overview->health = HEALTH_DEGRADED;
     show_overview(bytes);
 }
 
@@ -75,30 +74,11 @@ static void a_page_that_moved_to_a_node_that_lags_says_so(void **state)
     assert_true(sent.len > 0);
 }
 
-static void a_page_waits_for_no_message_that_all_nodes_have_lost(void **state)
-{
-    (void)state;
-    struct session reader = person("1", "Kari", "tea-2");
-    char more[64];
-    uint64_t seen = site.number + 1;
-    snprintf(more, sizeof more, ",\"_mounts\":1,\"seen\":%llu", (unsigned long long)seen);
-    for (uint64_t newest = seen - 1; newest <= seen; newest++) {
-        struct shared *bytes;
-        struct overview *overview = new_overview(&bytes);
-        overview->health = HEALTH_OK;
-        overview->nodes[0].number = newest;
-        show_overview(bytes);
-        join_as(&reader, "/lobby", more);
-        assert_int_equal(sent_has("catching up"), newest == seen);
-    }
-}
-
 /* After a navigation, `seen` is the number of a message in the other room. */
 static void a_page_does_not_wait_for_messages_of_the_room_before(void **state)
 {
     (void)state;
     char more[64];
-    show_first_node(MEMBER_AWAY); /* it may have newer messages */
     snprintf(more, sizeof more, ",\"seen\":%llu", (unsigned long long)site.number + 1);
     join_redirected(&kari, "/lobby", more);
     assert_false(sent_has("catching up"));
@@ -276,7 +256,6 @@ int main(void)
         PAGE_TEST(a_page_that_moved_names_only_a_node_that_is_away),
         PAGE_TEST(a_page_that_moved_again_names_the_last_node),
         PAGE_PROMISE("P9", a_page_that_moved_to_a_node_that_lags_says_so),
-        PAGE_TEST(a_page_waits_for_no_message_that_all_nodes_have_lost),
         PAGE_TEST(a_page_does_not_wait_for_messages_of_the_room_before),
         PAGE_PROMISE("P10", without_a_majority_the_room_is_read_only),
         PAGE_TEST(a_node_that_catches_up_shows_its_progress),
