@@ -369,7 +369,7 @@ static void on_response_member(struct node *node, const char *where,
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
     if (response->index > 0 && is_lost) node_take_told(node, response);
-    node_rejoin_if_replaced(node, response);
+    node_rejoin_if_replaced(node, response, node_joined(node));
     if (response->verdict == MEMBERSHIP_REMOVED && response->index > node_joined(node))
         node_was_removed(node);
 }

@@ -93,11 +93,12 @@ static bool is_forgotten(const struct node *node)
     return node->raft.configuration.n == 0 && clock_ms() - node->started_ms >= FORGOTTEN_MS;
 }
 
-void node_rejoin_if_replaced(struct node *node, const struct membership_response *response)
+void node_rejoin_if_replaced(struct node *node, const struct membership_response *response,
+                             uint64_t joined)
 {
     if (!node->options.dir->rejoin.is_possible || node->members.is_removed) return;
     if (response->verdict == MEMBERSHIP_ADMITTED || !membership_lists(response, node->self)) return;
-    if (response->index > node_joined(node))
+    if (response->index > joined)
         begin(node, false, "its data is a copy from before it last joined");
     else if (is_forgotten(node))
         begin(node, false, "the members have forgotten that it joined");

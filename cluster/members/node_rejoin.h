@@ -30,8 +30,10 @@ bool node_may_be_emptied(const struct node *node);
 /* Call it with each response. If this node's directory is new, but the response lists its name and
  * address, begins to heal and returns true. */
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response);
-/* Begins to heal if a response of its cluster shows that another id has this member's place. */
-void node_rejoin_if_replaced(struct node *node, const struct membership_response *response);
+/* Begins to heal if a response of its cluster shows that another id has this member's place.
+ * `joined` is node_joined. */
+void node_rejoin_if_replaced(struct node *node, const struct membership_response *response,
+                             uint64_t joined);
 /* An operator's script may run `members remove` and `members add` for an emptied node that has
  * healed meanwhile. So that node asks again, and only `members add` lets it in. */
 void node_rejoin_if_removed(struct node *node);
