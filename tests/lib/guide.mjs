@@ -4,24 +4,17 @@
 //   await guide.start('tea-1', '10.0.0.11', { 'livetea_1.deb': deb });
 //   await guide.follow('One server');
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
-import { top } from './cluster.mjs';
 import { Machine } from './machines.mjs';
+import { blocksOf } from './manual.mjs';
 
 /* Returns each section's blocks of commands, and on which machine each block is typed. */
 export function sectionsOf(name) {
   const sections = new Map();
-  let blocks, before = '';
-  for (const paragraph of fs.readFileSync(path.join(top, 'docs', name), 'utf8').split('\n\n')) {
-    const heading = /^## (.*)/.exec(paragraph)?.[1];
-    if (heading) sections.set(heading, blocks = []);
-    if (paragraph.startsWith('    ')) {
-      const where = /\bOn\s([^.]+):$/.exec(before)?.[1].replace(/\s+/g, ' ');
-      assert.ok(where, `${name} does not say on which machine:\n${paragraph}`);
-      blocks.push({ where, commands: paragraph.replace(/^ {4}/gm, '') });
-    }
-    before = paragraph;
+  for (const { headings: [, section], before, language, text } of blocksOf(name)) {
+    if (language !== 'sh') continue;
+    const where = /\bOn\s([^.]+):$/.exec(before)?.[1].replace(/\s+/g, ' ');
+    assert.ok(where, `${name} does not say on which machine:\n${text}`);
+    sections.set(section, [...sections.get(section) ?? [], { where, commands: text }]);
   }
   return sections;
 }
