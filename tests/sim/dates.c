@@ -40,19 +40,6 @@ void dates_repair(struct simulation *simulation)
         set_date(&simulation->computers[i], 0);
 }
 
-/* Other faults have left small differences. Returns the offset that all clocks have now. */
-static int64_t align_clocks(struct simulation *simulation)
-{
-    int64_t latest_ms = 0;
-    for (unsigned i = 0; i < simulation->count; i++) {
-        int64_t wrong_ms = simulation->computers[i].process.clock_wrong_ms;
-        if (wrong_ms > latest_ms) latest_ms = wrong_ms;
-    }
-    for (unsigned i = 0; i < simulation->count; i++)
-        simulation->computers[i].process.clock_wrong_ms = latest_ms;
-    return latest_ms;
-}
-
 static bool has_recovered(struct simulation *simulation, int64_t now_ms)
 {
     if (!simulation_is_level(simulation)) return false;
@@ -78,7 +65,7 @@ static bool has_fallen(struct computer *computer)
 
 static const char *find_error(struct simulation *simulation)
 {
-    int64_t offset_ms = align_clocks(simulation);
+    int64_t offset_ms = file_faults_align_clocks(simulation);
     for (unsigned ms = 0; !has_recovered(simulation, clock_wall_ms() + offset_ms); ms += STEP_MS) {
         if (ms > RECOVER_MS) return "the time stays ahead, although all clocks are right";
         simulation_run(simulation, STEP_MS);

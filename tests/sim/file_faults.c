@@ -44,7 +44,7 @@ void file_faults_begin(struct simulation *simulation)
     }
 }
 
-void file_faults_pass_deadlines(struct simulation *simulation)
+int64_t file_faults_align_clocks(struct simulation *simulation)
 {
     int64_t latest_ms = 0;
     for (unsigned i = 0; i < simulation->count; i++) {
@@ -53,6 +53,12 @@ void file_faults_pass_deadlines(struct simulation *simulation)
     }
     for (unsigned i = 0; i < simulation->count; i++)
         simulation->computers[i].process.clock_wrong_ms = latest_ms;
+    return latest_ms;
+}
+
+void file_faults_pass_deadlines(struct simulation *simulation)
+{
+    file_faults_align_clocks(simulation);
     file_faults_pass_time(simulation, FILE_SEND_MAX_MS + 2 * HOUR_MS);
     /* Nodes delete by the new date only when it has lasted a day. */
     for (int half = 0; half < 2; half++) {
