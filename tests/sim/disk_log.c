@@ -72,6 +72,7 @@ void disk_log_copy(struct disk_log *to, const struct disk_log *from)
 {
     disk_log_clear(to);
     to->id = from->id;
+    memcpy(to->cluster, from->cluster, sizeof to->cluster);
     to->is_damaged = from->is_damaged;
     to->term = from->term;
     to->vote = from->vote;

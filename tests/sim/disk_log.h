@@ -23,8 +23,9 @@ struct disk_snapshot {
 };
 
 struct disk_log {
-    raft_id id;      /* of the member that has written it; 0: none has */
-    bool is_damaged; /* a checksum is wrong, so raft cannot load it */
+    raft_id id;          /* of the member that has written it; 0: none has */
+    uint8_t cluster[16]; /* in which the ledger last saw it used; zeros: in none */
+    bool is_damaged;     /* a checksum is wrong, so raft cannot load it */
     raft_term term;
     raft_id vote;
     struct disk_entry *entries;

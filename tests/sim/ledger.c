@@ -52,6 +52,10 @@ static const struct raft *raft_of(const struct computer *computer)
 static bool is_usable(const struct computer *computer)
 {
     const struct disk_log *log = &computer->disk.log;
+    const uint8_t *cluster = computer->simulation->ledger->cluster;
+    /* An emptied node that founds a cluster again has the same id, indexes and terms as before. */
+    if (cluster_id_is_set(log->cluster) && memcmp(log->cluster, cluster, sizeof log->cluster) != 0)
+        return false;
     return log->id != 0 && log->id != computer->lost_id && !log->is_damaged;
 }
 
@@ -262,6 +266,7 @@ void ledger_turn(struct computer *computer)
     struct ledger *ledger = simulation->ledger;
     const struct raft *raft = raft_of(computer);
     if (ledger == NULL || raft == NULL || simulation->schedule.is_halted) return;
+    memcpy(computer->disk.log.cluster, computer->dir.cluster, sizeof computer->dir.cluster);
     if (!follow_cluster(computer)) return;
     if (computer->is_clone) follow_clone(computer);
     uint64_t last = raft->commit_index < ledger->committed ? raft->commit_index : ledger->committed;

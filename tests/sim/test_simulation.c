@@ -45,10 +45,18 @@ static void seeds_that_once_failed_are_good(void **state)
            &report);
 }
 
+/* An only voter is emptied and founds a cluster again. Then it gets an image of that one back. */
+static void a_log_of_another_cluster_is_no_copy(void **state)
+{
+    struct checker_report report;
+    end_of((struct run_options){.seed = 201515}, &report);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_seed_repeats_its_run),
                                        cmocka_unit_test(a_seed_with_files_repeats_its_run),
-                                       cmocka_unit_test(seeds_that_once_failed_are_good)};
+                                       cmocka_unit_test(seeds_that_once_failed_are_good),
+                                       cmocka_unit_test(a_log_of_another_cluster_is_no_copy)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
