@@ -61,7 +61,7 @@ static const struct neighbour *member_at(const struct node *node, const char *ad
 void node_rival_asked(struct node *node, const struct membership_question *question,
                       struct membership_response *response)
 {
-    if (question->joined == 0) return; /* a founder whose cluster has not formed */
+    if (question->joined == 0) return; /* its cluster has not formed, or is unused */
     note_asker(node, question->self);
     const char *address = self_address(question->self);
     bool is_ours = member_at(node, address) != NULL || !strcmp(address, node->options.advertise);

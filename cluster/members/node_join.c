@@ -29,7 +29,8 @@ enum {
 struct inquiry { /* a question and its response, from us or to us */
     struct asking *asking;
     struct inquiry *next, *prev;
-    bool is_ours; /* we asked */
+    bool is_ours;        /* we asked */
+    bool is_to_stranger; /* we asked a node of another cluster, which is not on our list */
     struct dial dial;
     struct link *link;           /* NULL until connected */
     uint64_t until_ms;           /* the deadline, once connected */
@@ -152,6 +153,7 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     struct membership_question question = {
         .id = node->id, .joined = node_joined(node), .formats_max = DATA_FORMAT_NEWEST};
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
+    if (inquiry->is_to_stranger) question.joined = 0; /* or it would report a rival */
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
     question.is_healing = node_former_history(node) != NULL;
@@ -163,17 +165,19 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     if (!is_asked) end(inquiry);
 }
 
-static void ask_one(struct asking *asking, const char *address)
+/* Returns NULL if no new question is needed. */
+static struct inquiry *ask_one(struct asking *asking, const char *address)
 {
     struct inquiry *other;
-    if (strcmp(address, asking->node->options.advertise) == 0) return;
+    if (strcmp(address, asking->node->options.advertise) == 0) return NULL;
     DL_FOREACH(asking->inquiries, other) {
-        if (other->is_ours && strcmp(other->where, address) == 0) return;
+        if (other->is_ours && strcmp(other->where, address) == 0) return NULL;
     }
     struct inquiry *inquiry = begin(asking, true);
     snprintf(inquiry->where, sizeof inquiry->where, "%s", address);
     inquiry->dial = (struct dial){.owner = inquiry, .on_dialed = on_dialed};
     transport_dial(asking->node->transport, &inquiry->dial, LINK_ASK, 0, inquiry->where);
+    return inquiry;
 }
 
 static void ask_all(struct node *node, uint64_t now_ms)
@@ -424,12 +428,16 @@ static void fill_response(const struct node *node, struct membership_response *r
 static void ask_back(struct node *node, const struct membership_question *question)
 {
     const struct former_history *former = node_former_history(node);
-    bool is_alone = node->options.may_heal && node->raft.configuration.n == 1;
     bool is_ours =
         former != NULL && memcmp(former->cluster, question->cluster, sizeof former->cluster) == 0;
+    bool is_alone = node->options.may_heal && node->raft.configuration.n == 1;
     bool has_no_list = node->raft_is_open && node->raft.configuration.n == 0;
-    if ((node->phase == NODE_FORMING || is_alone || is_ours || has_no_list) && question->joined > 0)
-        ask_one(node->asking, self_address(question->self));
+    bool is_stranger = node->raft_is_open && memcmp(question->cluster, node->options.dir->cluster,
+                                                    sizeof question->cluster) != 0;
+    if (node->phase != NODE_FORMING && !is_alone && !is_ours && !has_no_list) return;
+    if (question->joined == 0 || (is_stranger && !node_is_unused(node))) return;
+    struct inquiry *inquiry = ask_one(node->asking, self_address(question->self));
+    if (inquiry != NULL) inquiry->is_to_stranger = is_stranger;
 }
 
 /* A moved node takes its old address in a response to mean that its original still runs. */

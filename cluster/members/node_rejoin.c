@@ -57,15 +57,20 @@ static void list_voters(char voters[REJOIN_VOTERS_SIZE], const struct node *node
     }
 }
 
+bool node_is_unused(const struct node *node)
+{
+    const struct chat *chat = node->options.chat;
+    return node->raft.configuration.n == 1 && chat->rooms_count == 0 &&
+           accounts_count(chat->accounts) == 0;
+}
+
 /* A first server has neither `peers` nor `join`, so it may have begun a cluster of its own. */
 static bool has_nothing(const struct node *node, const struct membership_response *response)
 {
-    const struct chat *chat = node->options.chat;
     if (node->options.dir->state == DATA_DIR_EMPTY)
         return !cluster_id_is_set(node->founding.dropped_plan);
     if (node->phase == NODE_JOINING) return response->verdict == MEMBERSHIP_WAIT;
-    return response->verdict == MEMBERSHIP_FOREIGN && node->raft.configuration.n == 1 &&
-           chat->rooms_count == 0 && accounts_count(chat->accounts) == 0;
+    return response->verdict == MEMBERSHIP_FOREIGN && node_is_unused(node);
 }
 
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response)

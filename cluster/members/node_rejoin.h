@@ -27,6 +27,8 @@ __attribute__((format(printf, 2, 3))) void node_damaged(struct node *node, const
 
 /* Is its directory new, and has a cluster not had the time yet to claim this node? */
 bool node_may_be_emptied(const struct node *node);
+/* Is it the only member of a cluster without rooms and accounts? It may give that cluster up. */
+bool node_is_unused(const struct node *node);
 /* Call it with each response. If this node's directory is new, but the response lists its name and
  * address, begins to heal and returns true. */
 bool node_rejoin_if_emptied(struct node *node, const struct membership_response *response);

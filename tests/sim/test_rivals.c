@@ -114,6 +114,34 @@ static void a_cluster_with_another_history_replaces_nobody(void **state)
     assert_true(!is_superseded(0) && !is_superseded(1));
 }
 
+static void a_recovered_node_claims_no_old_member(void **state)
+{
+    nodes_begin_healing(3, 8192, 0);
+    nodes_write_many(0, 3, "before");
+    WAIT_FOR(nodes_are_level());
+    nodes_stop(2);
+    recover(2);
+    WAIT_FOR(nodes_status(0).members[2].is_elsewhere && nodes_status(2).rivals_count == 2);
+    simulation_run(&cluster, ELECTION_MS);
+    assert_int_equal(nodes_status(0).rivals_count + nodes_status(1).rivals_count, 0);
+}
+
+static void an_emptied_node_that_began_alone_claims_no_member(void **state)
+{
+    nodes_begin_healing(3, 8192, 0);
+    nodes_write_many(0, 3, "before");
+    WAIT_FOR(nodes_are_level());
+    lose_power();
+    computer_empty(&cluster.computers[2]);
+    nodes_fill(2, 0);
+    nodes_start(2);
+    WAIT_FOR(nodes_leader() != NULL);
+    nodes_start(0);
+    nodes_start(1);
+    WAIT_FOR(cluster.computers[2].applied == 3);
+    assert_int_equal(nodes_status(0).rivals_count + nodes_status(1).rivals_count, 0);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
@@ -123,6 +151,8 @@ int main(void)
         TEST(the_old_cluster_goes_on_when_its_member_is_back),
         TEST(a_trial_does_not_stop_a_cluster_that_was_never_lost),
         TEST(a_cluster_with_another_history_replaces_nobody),
+        TEST(a_recovered_node_claims_no_old_member),
+        TEST(an_emptied_node_that_began_alone_claims_no_member),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
