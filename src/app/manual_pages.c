@@ -74,37 +74,38 @@ static size_t list_column(const char *help)
     return 0;
 }
 
-/* Returns the length of the first word if the line begins a list item: "remove  takes one away",
- * with the second word at `column`. Otherwise 0. */
-static size_t list_word(struct slice line, size_t column)
+/* Returns the length of the term that begins a list item, as in "remove NAME  takes one away", or
+ * 0. A term begins in lower case. If it reaches `column`, it has the line to itself. */
+static size_t list_term(struct slice line, size_t column)
 {
-    size_t len = slice_find(line, ' ');
-    return len > 0 && len + blanks_before(slice_skip(line, len)) == column ? len : 0;
+    if (line.len == 0 || !islower((unsigned char)line.at[0])) return 0;
+    return line.len > column && line.at[column - 1] == ' ' ? column : line.len;
 }
 
 static void add_help(FILE *out, const char *help)
 {
     size_t column = list_column(help);
     struct slice rest = slice_from(help);
-    bool in_list = false;
+    bool in_list = column > 0; /* a list comes first */
     while (rest.len > 0) {
         struct slice line = slice_cut(&rest, '\n');
-        size_t blanks = blanks_before(line), word = list_word(line, column);
+        size_t blanks = blanks_before(line), term = in_list ? list_term(line, column) : 0;
         if (blanks == SHELL_COLUMN) {
             fputs(".PP\n.RS 4\n.nf\n", out);
             add_line(out, slice_skip(line, blanks));
             fputs(".fi\n.RE\n.PP\n", out);
             continue;
         }
-        if (word > 0) {
+        if (term > 0) {
             fputs(".TP\n.B ", out);
-            add_line(out, slice_first(line, word));
-            line = slice_skip(line, column);
-        } else if ((in_list && blanks == 0) || slice_starts(line, slice_of("Exit:"))) {
+            add_line(out, slice_trim(slice_first(line, term)));
+            line = slice_skip(line, term);
+        } else if (line.len == 0 || (in_list && blanks == 0) ||
+                   slice_starts(line, slice_of("Exit:"))) {
             fputs(".PP\n", out);
         }
-        in_list = word > 0 || (in_list && blanks > 0);
-        add_line(out, slice_trim(line));
+        in_list = term > 0 || (in_list && blanks > 0);
+        if (line.len > 0) add_line(out, slice_trim(line));
     }
 }
 
@@ -140,13 +141,12 @@ static void add_command(FILE *out, const struct cli_command *command)
         fputs(".PP\n", out);
         add_help(out, command->help);
     }
-    if (command->more_help != NULL) {
+    if (command->takes_settings) {
         fputs(".PP\nEvery setting of\n.BR livetea.conf (5)\nis an option, too.\n", out);
-        return;
+        count -= settings_count;
     }
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(options[i].name, "help") != 0) add_option(out, &options[i]);
-    }
+    for (size_t i = 0; i + 1 < count; i++) /* without the settings and --help, which come last */
+        add_option(out, &options[i]);
 }
 
 void manual_commands_page(FILE *out)
@@ -176,6 +176,26 @@ void manual_commands_page(FILE *out)
 
 /* ---- livetea.conf(5) ---- */
 
+static void add_range(FILE *out, const struct setting *setting)
+{
+    void (*add)(struct buf *, uint64_t) = buf_add_u64;
+    if (setting->kind == SETTING_SIZE) add = setting_add_size;
+    if (setting->kind == SETTING_DURATION) add = setting_add_duration;
+    LOCAL_BUF(range, 64);
+    add(&range, setting->min);
+    buf_add(&range, slice_of(" to "));
+    add(&range, setting->max);
+    fprintf(out, "Range: %.*s%s.\n", (int)range.len, range.at,
+            setting->may_be_forever ? ", or forever" : "");
+}
+
+static const char *const sharing_words[] = {[SHARE_NEVER] = "no",
+                                            [SHARE_COPY] =
+                                                "no, but a join token copies it to a new node",
+                                            [SHARE_AT_START] = "yes, and a change needs a restart",
+                                            [SHARE_AT_ONCE] = "yes, and a change applies at once"};
+
+/* scripts/reference.mjs reads these lines: the key, the help, and then one fact on each. */
 static void add_setting(FILE *out, const struct setting *setting)
 {
     char variable[SETTING_NAME_MAX];
@@ -190,9 +210,11 @@ static void add_setting(FILE *out, const struct setting *setting)
             fprintf(out, " %s", setting->choices[i]);
         fputs(".\n", out);
     }
+    if (setting->kind == SETTING_SWITCH) fputs("One of: true false.\n", out);
+    if (setting->max > 0) add_range(out, setting);
     fputs("Default: ", out);
     add_text(out, slice_from(setting->fallback == NULL ? setting->derived : setting->fallback));
-    fprintf(out, ".\nVariable: %s.\n", variable);
+    fprintf(out, ".\nVariable: %s.\nShared: %s.\n", variable, sharing_words[setting->sharing]);
 }
 
 void manual_settings_page(FILE *out)
@@ -207,6 +229,7 @@ void manual_settings_page(FILE *out)
           "A setting can also be an environment variable or an option of\n.BR \"livetea serve\" :\n"
           ".I listen\nof\n.I [http]\nis\n.I LIVETEA_HTTP_LISTEN\nor\n.IR \\-\\-http\\-listen .\n"
           "Options win over the environment, and the environment wins over the file.\n"
+          ".B livetea config set\nchanges a shared setting for all nodes.\n"
           ".PP\nTimes are written like 250ms, 30s, 5m or 1h, sizes like 64KiB, 1MiB or 1GiB.\n"
           ".PP\n.B livetea check\\-config\nshows all settings, and what is wrong with them.\n"
           ".SH SETTINGS\n",
