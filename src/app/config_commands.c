@@ -348,7 +348,7 @@ static int run_gen_secret(const struct args *args)
 const struct cli_command gen_secret_command = {
     .name = "gen-secret",
     .arguments = "",
-    .summary = "prints 32 random bytes, base64",
+    .summary = "prints a new secret for a cluster: 32 random bytes in base64",
     .help =
         "Keep it where only root can read it:\n"
         "    (umask 077; livetea gen-secret > /etc/livetea/secret)\n"

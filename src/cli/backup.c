@@ -165,20 +165,17 @@ const struct cli_command backup_command = {
     .arguments = "FILE [--files DIR] [--prune] [--force] [--stale] [--quiet]",
     .summary = "copies the whole history of a running node into a file",
     .help =
-        "The copy has every message that was acknowledged before it began. A node that cannot be\n"
-        "sure of that refuses, and the next one is asked. With --stale the copy may lack messages\n"
-        "that only other nodes have. It also has the list of members, and from data format 3 on\n"
-        "how far people have read.\n"
-        "Events are checked on the way, and the file is called FILE.partial until it is whole\n"
-        "and on disk. FILE may be -, for standard output: then it is whole if the exit code is 0.\n"
-        "'livetea status' shows the age of the last backup, but does not count standard output.\n"
-        "--force replaces an older backup of the same history, and never a longer one. Any other\n"
-        "file is kept as FILE.old. 'livetea restore' makes a cluster of a backup.\n"
-        "Uploaded files go to FILE.files, or to a folder that several backups share. Only new "
-        "ones\n"
-        "are copied. Removed ones stay until --prune, and older backups lack them from then on.\n"
-        "On a disk with a node's data it leaves files.min_free, or fails and deletes what it "
-        "wrote.\n"
+        "The backup has every message that was acknowledged before it began, the cluster's\n"
+        "members, and how far people have read. 'livetea restore' makes a cluster of it.\n\n"
+        "The file is called FILE.partial until it is complete and checked. FILE may be -, for\n"
+        "standard output. Such a backup is complete if the exit code is 0, but 'livetea status'\n"
+        "does not count it as the last backup.\n\n"
+        "Uploaded files go to FILE.files, or to a folder that several backups share. Only new\n"
+        "files are copied. Removed files stay until --prune; older backups then lack them.\n\n"
+        "--force overwrites only an older backup of the same chat, and never a longer history.\n"
+        "Any other file is kept as FILE.old.\n\n"
+        "If a node's disk would have less than files.min_free left, the command fails and\n"
+        "deletes what it wrote.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
     COMMAND_OPTIONS(backup_options),
     .words_max = 1,

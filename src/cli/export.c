@@ -37,12 +37,11 @@ const struct cli_command export_command = {
     .arguments = "FILE [--files DIR] [--prune] [--stale]",
     .summary = "writes the whole history of a running node as NDJSON",
     .help =
-        "A JSON object a line, one for each event, as GET /api/events?kinds=all gives them. The\n"
-        "file has every message that was acknowledged before the export began. Every line but the\n"
-        "last has \"more\":true, so 'livetea import' notices a file that was cut. FILE may be -, "
-        "for\n"
-        "standard output. With --stale it may lack messages that only other nodes have.\n"
-        "Uploaded files go to FILE.files or to --files, each named ID.DIGEST as in its line.\n"
+        "Each line is one event in JSON, as in GET /api/events?kinds=all. The export has every\n"
+        "message that was acknowledged before it began. Every line but the last has\n"
+        "\"more\":true, so an import notices a file that was cut off.\n\n"
+        "FILE may be -, for standard output. Uploaded files go to FILE.files or to --files.\n"
+        "Each is named ID.DIGEST, with the values from its event.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 4 no node could be reached.",
     COMMAND_OPTIONS(export_options),
     .words_max = 1,

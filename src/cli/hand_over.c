@@ -106,9 +106,9 @@ const struct cli_command drain_command = {
     .arguments = "[--timeout TIME]",
     .summary = "stops a node gracefully, and waits until its process has ended",
     .help =
-        "The node hands over leadership if it has it, takes no new browsers, sends its own to\n"
-        "other nodes, and exits with 0, so a supervisor does not restart it. If it is draining\n"
-        "already, the shorter of the two times applies, counted from now.\n"
+        "The node hands over leadership if it leads, and sends its browsers to other nodes. It\n"
+        "exits with 0, so a supervisor does not restart it. If the node is already draining,\n"
+        "the earlier deadline applies.\n"
         "Exit: 0 its process has ended, 1 refused, 2 bad option, 4 it could not be reached,\n"
         "5 result unknown, or it has not ended within TIME plus 25s.",
     COMMAND_OPTIONS(drain_options),

@@ -15,7 +15,7 @@
 /* clang-format off */
 #define HISTORY_OPTION_ROWS                                                                 \
     ADMIN_OPTION_ROWS,                                                                      \
-    {.name = "stale", .help = "Take what a node has, without a majority too."},             \
+    {.name = "stale", .help = "Also work without a majority. Messages may be missing."},             \
     {.name = "files", .argument = "DIR",                                                    \
      .help = "The folder for uploaded files. Default: FILE.files."},                        \
     {.name = "without-files", .help = "Leave out uploaded files."},                         \

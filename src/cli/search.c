@@ -134,7 +134,7 @@ const struct cli_command search_command = {
     .name = "search",
     .arguments = "WORD... [--lines N] [-o text|json]",
     .summary = "finds messages in all rooms, the newest first",
-    .help = "Words: tea kettle, \"exact words\", from:Kari, in:lobby, has:link, has:file,\n"
+    .help = "Examples: tea kettle, \"exact words\", from:Kari, in:lobby, has:link, has:file,\n"
             "since:2026-12-01, until:2026-12-24.\n"
             "Exit: 0 done, 1 refused, 4 no node could be reached.",
     COMMAND_OPTIONS(search_options),

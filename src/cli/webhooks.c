@@ -121,7 +121,7 @@ const struct cli_command webhooks_command = {
     .name = "webhooks",
     .arguments = "[skip NAME NUMBER]",
     .summary = "shows stuck and refused webhooks; skips events that a server rejects",
-    .help = "skip  gives up on all events up to NUMBER that NAME has not received\n"
+    .help = "`skip` drops all events up to NUMBER that the webhook NAME has not received.\n"
             "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
             "5 result unknown (check the list).",
     COMMAND_OPTIONS(webhooks_options),

@@ -12,7 +12,7 @@
     {.name = "node", .letter = 'n', .argument = "NODE[,...]",                                     \
      .help = "The node to send to; with several, the first that takes it."},                      \
     {.name = "id", .argument = "KEY",                                                             \
-     .help = "Any text. With the same one this is done only once."},                              \
+     .help = "Any text. A retry with the same KEY takes effect only once."},                              \
     BEARER_OPTION_ROW,                                                                            \
     {.name = "no-wait", .help = "Fail at the rate limit. Default: retry for up to a minute."}
 /* clang-format on */

@@ -300,20 +300,24 @@ static const char *acme_problem(struct slice url)
 const struct setting settings[] = {
     {"node", "name", "NAME", TEXT_AT(node.name), .check = node_name_problem,
      .derived = "the host name up to the first dot",
-     .help = "This node's name, unique in its cluster: 1 to 32 of a-z 0-9 -."},
+     .help = "This node's name, which must be unique in its cluster. It has up to 32 lower-case "
+             "letters, digits and hyphens."},
     {"node", "data_dir", "DIR", TEXT_AT(node.data_dir),
      .derived = "$STATE_DIRECTORY, else ./livetea-data",
-     .help = "Where the node keeps its raft log and the history. For one node only; mode 0700."},
+     .help = "The directory in which the node keeps the chat's history and its other data. Each "
+             "node needs its own, with mode 0700."},
     {"node", "secret_file", "FILE", TEXT_AT(node.secret_file),
      .derived = SECRET_SHARED_FILE ", or systemd's copy of it; else `secret` in data_dir",
-     .help = "The cluster's secret, the same on all nodes, with mode 0600. `livetea gen-secret` "
-             "creates one. A second line may hold the previous secret. A single node without one "
-             "creates its own."},
+     .help = "The file with the cluster's secret, which `livetea gen-secret` creates. It must be "
+             "the same on all nodes, with mode 0600. A second line may hold the previous secret. A "
+             "single node creates a secret if it has none."},
     {"node", "hooks_file", "FILE", TEXT_AT(node.hooks_file), .derived = "none",
-     .help = "Programs' servers that get each event of chosen rooms. The same on all nodes."},
+     .help = "The file that lists outgoing webhooks: the URLs that get the events of chosen rooms. "
+             "It must be the same on all nodes."},
     {"http", "listen", "HOST:PORT", TEXT_AT(http.listen), .check = setting_address_problem,
      .fallback = "127.0.0.1:4000",
-     .help = "Address for pages, WebSockets and the API. Without a host: all interfaces."},
+     .help = "The address at which the node serves browsers and the API. Without a host, as in "
+             ":4000, it listens on all interfaces."},
     {"http", "admin_listen", "HOST:PORT", TEXT_AT(http.admin_listen),
      .check = setting_address_problem, .derived = "everything on `listen`",
      .help = "If set, /metrics, /status, /api/events and /api/cluster are available only here."},
@@ -323,11 +327,13 @@ const struct setting settings[] = {
              "`livetea` commands do not need it."},
     {"http", "public_url", "URL", TEXT_AT(http.public_url), .check = origin_problem,
      .derived = "http:// and `listen`", .sharing = SHARE_COPY,
-     .help = "This node's address for browsers. With https, cookies are Secure."},
+     .help = "The URL at which people open the chat. If it begins with https, browsers send their "
+             "cookies only over HTTPS."},
     {"http", "behind_proxy", "BOOL", SWITCH_AT(http.behind_proxy), .fallback = "false",
      .sharing = SHARE_COPY,
-     .help = "Take the browser's address from the last element of X-Forwarded-For, and do not send "
-             "browsers a list of nodes."},
+     .help =
+         "Set this if browsers reach the node through a reverse proxy. The node then takes a "
+         "browser's address from the end of X-Forwarded-For, and sends browsers no list of nodes."},
     {"http", "trusted_proxies", "LIST", TEXT_AT(http.trusted_proxies), .check = proxies_problem,
      .is_list = true, .derived = "none", .sharing = SHARE_AT_START,
      .help = "With behind_proxy: further proxies in front of yours, such as a CDN's networks: "
@@ -335,38 +341,39 @@ const struct setting settings[] = {
              "X-Forwarded-For that is not listed here. At most 2040 bytes."},
     {"http", "user_header", "NAME", TEXT_AT(http.user_header), .check = header_problem,
      .derived = "off: people choose their names", .sharing = SHARE_AT_START,
-     .help = "The header in which a proxy with a login names the person, such as X-Remote-User. "
-             "Needs behind_proxy. Must be the same on all nodes."},
+     .help = "If your proxy signs people in, this is the header in which it sends their name, such "
+             "as X-Remote-User. It needs behind_proxy, and must be the same on all nodes."},
     {"http", "user_header_from", "LIST", TEXT_AT(http.user_header_from), .check = proxies_problem,
      .is_list = true, .derived = "127.0.0.1 and ::1", .sharing = SHARE_AT_START,
      .help = "The proxies that may set user_header: addresses such as 10.0.0.5, 10.1.0.0/16. From "
              "others, the header is ignored."},
     {"http", "user_header_encoded", "BOOL", SWITCH_AT(http.user_header_encoded),
      .fallback = "false", .sharing = SHARE_AT_START,
-     .help = "The proxy percent-encodes the name in user_header, also a % as %25. The proxies' "
-             "files in deploy/ do not."},
+     .help = "Set this if your proxy percent-encodes the name in user_header, including % as %25. "
+             "The example configurations for proxies do not encode it."},
     {"http", "user_recheck", "TIME", DURATION_AT(http.user_recheck_ms, 1000, 24 * 3600 * 1000),
      .fallback = "1h", .sharing = SHARE_AT_START,
-     .help = "With behind_proxy: how long an open page may stay connected before it has to pass "
-             "the proxy's login again. It does so by itself."},
+     .help = "With behind_proxy, an open page reconnects by itself after this time, so that the "
+             "proxy checks the person's login again."},
     {"http", "allowed_origins", "URLS", TEXT_AT(http.allowed_origins), .check = origins_problem,
      .is_list = true, .derived = "the public URLs of all members", .sharing = SHARE_AT_START,
      .help = "Other URLs of this node. Browsers may open pages there and connect from them, and "
              "administrators may use them in commands."},
     {"http", "max_connections", "N", COUNT_AT(http.max_connections, 1, 1000000),
      .fallback = "20000",
-     .help = "When exceeded, the connection idle longest is closed. If none is idle, new ones get "
-             "503. Limited by the number of file descriptors, less a reserve."},
+     .help = "The most connections that the node keeps open. At the limit it closes the one that "
+             "has been idle longest, or answers 503 if none is idle. A low limit of open files "
+             "lowers this number."},
     {"http", "max_per_address", "N", COUNT_AT(http.max_per_address, 0, 1000000), .fallback = "200",
      .sharing = SHARE_AT_START,
-     .help = "WebSockets from one address on each thread. Twice as many connections are allowed. "
-             "Those of a signed-in browser count for its account instead, which may have twice as "
-             "many. 0 = no limit."},
+     .help = "The most WebSockets from one IP address on each thread; 0 = no limit. The address "
+             "may have twice as many connections. A signed-in browser counts towards its account "
+             "instead, which gets twice as much as an address."},
     {"http", "send_queue", "SIZE", SIZE_AT(http.send_queue, 512ull << 10, 64ull << 20),
      .fallback = "2MiB",
      .help =
-         "Bytes queued for one slow browser. When exceeded, it is disconnected and joins again. "
-         "Less than 2MiB counts as 2MiB, because a full page must fit."},
+         "How much data may wait for one slow browser. Beyond that the node disconnects the "
+         "browser, which reconnects. Less than 2MiB counts as 2MiB, because a full page must fit."},
     {"http", "threads", "N", COUNT_AT(http.threads, 1, HTTP_THREADS_MAX),
      .derived = "one fewer than there are processors, 1 to 16",
      .help = "Threads that serve browsers."},
@@ -377,86 +384,90 @@ const struct setting settings[] = {
              "10.0.0.5, 10.1.0.0/16."},
     {"cluster", "name", "NAME", TEXT_AT(cluster.name), .check = cluster_name_problem,
      .fallback = "livetea", .sharing = SHARE_COPY,
-     .help = "Nodes with another cluster name cannot connect."},
+     .help = "The cluster's name. Only nodes with the same cluster name can connect."},
     {"cluster", "listen", "HOST:PORT", TEXT_AT(cluster.listen), .check = setting_address_problem,
      .derived = "127.0.0.1:7000; with peers, this node's own address among them",
-     .help = "Address for the other nodes."},
+     .help = "The address at which this node listens for the other nodes."},
     {"cluster", "advertise", "HOST:PORT", TEXT_AT(cluster.advertise),
      .check = whole_address_problem, .derived = "this node's own address in peers, else `listen`",
      .help = "The address at which the other nodes reach this one."},
     {"cluster", "peers", "LIST", TEXT_AT(cluster.peers_line), .is_list = true, .is_verbatim = true,
      .derived = "a single node",
-     .help = "All founding members, including this one: tea-1=10.0.0.11:7000, "
-             "tea-2=10.0.0.12:7000. The same on all of them. Read only at the first start; the "
-             "cluster forms once all of them run."},
+     .help = "The nodes that start a new cluster, including this one: tea-1=10.0.0.11:7000, "
+             "tea-2=10.0.0.12:7000. Give each the same list. They read it only at their first "
+             "start, and form the cluster once all of them run."},
     {"cluster", "join", "LIST", TEXT_AT(cluster.join), .is_list = true, .is_verbatim = true,
      .derived = "off",
-     .help = "Some members, written as in peers. This new node asks them to join, until `livetea "
-             "members add` admits it. Read only at the first start."},
+     .help = "Some members of the cluster that this new node should join, written as in peers. The "
+             "node waits until `livetea members add` admits it. It reads this only at its first "
+             "start."},
     {"cluster", "join_token", "TOKEN", TEXT_AT(cluster.join_token), .check = token_problem,
      .derived = "off",
-     .help = "From `livetea members invite`. This new node gets the secret and the shared settings "
-             "with it, and becomes a voter. Used only at the first start."},
+     .help = "A token from `livetea members invite`. At its first start, a new node uses it to get "
+             "the secret and the shared settings, and to become a voter."},
     {"cluster", "heartbeat", "TIME", DURATION_AT(cluster.heartbeat_ms, 10, 10000),
      .fallback = "40ms", .sharing = SHARE_AT_START,
-     .help = "How often the leader sends a heartbeat."},
+     .help = "How often the leader tells the other nodes that it is alive."},
     {"cluster", "election_timeout", "TIME", DURATION_AT(cluster.election_timeout_ms, 100, 60000),
      .fallback = "400ms", .sharing = SHARE_AT_START,
-     .help = "The others replace a leader after one to two times this long without a heartbeat. At "
-             "least 10 heartbeats. Across data centres, use 1s and a heartbeat of 100ms."},
+     .help = "The nodes elect a new leader if theirs is silent for one to two times this long. It "
+             "must be at least 10 times cluster.heartbeat. Across data centres, use 1s and a "
+             "heartbeat of 100ms."},
     {"cluster", "heal", "BOOL", SWITCH_AT(cluster.heal), .fallback = "true",
      .help = "A node whose data is old, damaged or missing repairs it from the other nodes. With "
              "false, it exits with code 3 instead."},
     {"cluster", "boot_wait", "TIME", DURATION_AT(cluster.boot_wait_ms, 0, 24 * 3600000),
      .fallback = "60s", .may_be_forever = true,
-     .help = "After a boot, a node waits at most this long, or \"forever\", to hear the others, "
-             "because its disk may be an old image. After a change of cluster.advertise, it waits "
-             "without a limit. 0 turns both waits off."},
+     .help = "After its machine boots, a node waits up to this long for the other nodes, to learn "
+             "whether its disk was restored from an old image. After a change of "
+             "cluster.advertise, it waits without a limit. 0 turns both waits off."},
     {"store", "keep_log", "N", COUNT_AT(store.keep_log, 64, 1000000), .fallback = "8192",
      .sharing = SHARE_AT_START,
-     .help =
-         "Entries of the raft log between two snapshots. As many are kept after each snapshot. A "
-         "node that missed more than those fetches the history instead."},
+     .help = "How many entries of the raft log a node keeps for other nodes that fall behind. A "
+             "node that has missed more fetches the history instead. This is also the number of "
+             "entries between two snapshots."},
     {"store", "map_size", "SIZE", SIZE_AT(store.map_size, 64ull << 20, 16ull << 40),
      .fallback = "64GiB", .sharing = SHARE_COPY,
      .help = "The largest size of the history. Reserves address space, not disk."},
     {"chat", "message_max", "N", COUNT_AT(chat.message_max, 1, CHAT_TEXT_CODE_POINTS_MAX),
      .fallback = "4000", .sharing = SHARE_AT_ONCE,
-     .help = "Characters in one message. Must be the same on all nodes."},
+     .help = "The most characters in one message. Must be the same on all nodes."},
     {"chat", "rate", "N", COUNT_AT(chat.rate, 0, 100000), .fallback = "10",
      .sharing = SHARE_AT_ONCE,
      .help = "Messages that one sender may send in rate_window; 0 = no limit. A bot may send 100 "
              "times as many at once in each room. Must be the same on all nodes."},
     {"chat", "rate_window", "TIME", DURATION_AT(chat.rate_window_ms, 100, 3600000),
-     .fallback = "10s", .sharing = SHARE_AT_ONCE, .help = "The period for rate."},
-    {"files", "dir", "DIR", TEXT_AT(files.dir), .derived = "files in node.data_dir",
+     .fallback = "10s", .sharing = SHARE_AT_ONCE,
+     .help = "The period in which chat.rate counts messages."},
+    {"files", "dir", "DIR", TEXT_AT(files.dir), .derived = "the folder `files` in node.data_dir",
      .help = "Where this node keeps uploaded files. Each node needs a directory of its own."},
     {"files", "max_size", "SIZE", SIZE_AT(files.max_size, 0, FILE_SIZE_MAX), .fallback = "100MiB",
-     .sharing = SHARE_AT_ONCE, .help = "The largest file; 0 = nobody can upload files."},
+     .sharing = SHARE_AT_ONCE, .help = "The largest upload; 0 = nobody can upload files."},
     {"files", "per_day", "SIZE", SIZE_AT(files.per_day, 0, 16ull << 40), .fallback = "1GiB",
      .sharing = SHARE_AT_ONCE, .help = "How much one person or bot may upload at a node in a day."},
     {"files", "stranger_per_day", "SIZE", SIZE_AT(files.stranger_per_day, 0, 16ull << 40),
      .fallback = "20MiB", .sharing = SHARE_AT_ONCE,
-     .help = "The same for all visitors and programs without a token at one IP address, in an "
-             "open cluster."},
+     .help = "In a chat without accounts: how much all visitors and programs without a token may "
+             "upload from one IP address at a node in a day."},
     {"files", "max_total", "SIZE", SIZE_AT(files.max_total, 0, 1ull << 60), .fallback = "0",
      .sharing = SHARE_AT_START,
-     .help = "Uploads are refused if all files need more; 0 = no limit."},
+     .help = "The most space that all uploaded files may take together; 0 = no limit."},
     {"files", "min_free", "SIZE", SIZE_AT(files.min_free, 0, 16ull << 40), .fallback = "2GiB",
      .sharing = SHARE_AT_START,
-     .help = "Room that files, backups and exports leave on the node's disks, so that messages "
-             "go on. At least 200MiB stay on the disk of data_dir."},
+     .help = "Uploads, backups and exports leave this much disk space free, so that people can "
+             "still send messages. At least 200MiB stay free on the disk of data_dir."},
     {"search", "memory", "SIZE", SIZE_AT(search.memory, 0, 1ull << 40), .fallback = "512MiB",
-     .help = "The most memory for the filter that makes searches fast; a million events need "
-             "32 MB. Older ones are searched without it."},
+     .help = "The most memory for speeding up searches. A million events need 32 MB. Older "
+             "messages that do not fit are still found, but more slowly."},
     {"push", "contact", "URL", TEXT_AT(push.contact), .check = push_contact_problem,
      .derived = "http.public_url, if that is a public https address", .sharing = SHARE_AT_ONCE,
      .help = "Whom push services can contact about this cluster, such as "
              "mailto:admin@example.com. Without one, no pushes are sent."},
     {"push", "hosts", "LIST", TEXT_AT(push.hosts), .check = push_hosts_problem, .is_list = true,
      .fallback = PUSH_HOSTS_DEFAULT, .sharing = SHARE_AT_ONCE,
-     .help = "The push services that nodes may contact, or none. A name allows https at public "
-             "addresses. An origin such as https://push.example.lan:8443 allows any address."},
+     .help = "The push services that nodes may contact, or the word none. A host name allows only "
+             "HTTPS to public addresses. For a service in your own network, write its URL, such as "
+             "https://push.example.lan:8443."},
     {"push", "delay", "TIME", DURATION_AT(push.delay_ms, 0, 600000), .fallback = "10s",
      .sharing = SHARE_AT_ONCE,
      .help = "A message is pushed if it is still unread after this time."},
@@ -470,8 +481,8 @@ const struct setting settings[] = {
              "register each URL at which people open the chat, with the path /-/oidc."},
     {"accounts", "oidc_former_issuer", "URL", TEXT_AT(accounts.oidc_former_issuer),
      .check = issuer_problem, .derived = "none", .sharing = SHARE_AT_ONCE,
-     .help = "The first oidc_issuer, if the same provider has another URL now. People then keep "
-             "their accounts. Leave it set."},
+     .help = "If your provider has moved to another URL, set this to the original oidc_issuer, and "
+             "leave it set. People then keep their accounts."},
     {"accounts", "oidc_client_id", "ID", TEXT_AT(accounts.oidc_client_id), .derived = "none",
      .sharing = SHARE_AT_ONCE, .help = "Live Tea's client id at that provider."},
     {"accounts", "oidc_secret_file", "FILE", TEXT_AT(accounts.oidc_secret_file),
@@ -486,12 +497,12 @@ const struct setting settings[] = {
      .help = "The scopes to request. Some providers need `groups` for oidc_allow."},
     {"accounts", "oidc_allow", "WHO", TEXT_AT(accounts.oidc_allow), .check = allow_problem,
      .is_list = true, .fallback = "invited", .sharing = SHARE_AT_ONCE,
-     .help = "Who may join through the provider: invited, everybody, or besides the invited a list "
-             "such as domain:example.com, group:chat."},
+     .help = "Who may get an account through the provider: invited, everybody, or a list such as "
+             "domain:example.com, group:chat. Invited people may always join."},
     {"accounts", "oidc_match_email", "BOOL", SWITCH_AT(accounts.oidc_match_email),
      .fallback = "false", .sharing = SHARE_AT_ONCE,
-     .help = "People who were imported from Slack get their account without a link, if the "
-             "provider has verified the address that they had there."},
+     .help = "People who were imported from Slack can sign in without an invitation, if the "
+             "provider has verified the email address that they had in Slack."},
     {"caddy", "acme_url", "URL", TEXT_AT(caddy.acme_url), .check = acme_problem,
      .sharing = SHARE_COPY, .derived = "none",
      .help = "For `livetea setup`: the ACME directory from which Caddy gets certificates."},
@@ -509,13 +520,15 @@ const struct setting settings[] = {
      .fallback = "/var/backups/livetea",
      .help = "The folder for this machine's nightly backups. Its parent must exist."},
     {"backup", "command", "TEXT", TEXT_AT(backup.command), .is_prose = true, .derived = "none",
-     .help = "A shell command that copies them away. Root runs it in that folder, after each "
-             "nightly backup."},
+     .help = "A shell command that copies the backups to another place. Root runs it in backup.dir "
+             "after each nightly backup."},
     {"log", "level", "WORD", AT(SETTING_CHOICE, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
-     .help = "Read again at SIGHUP."},
+     .help = "How much the node logs. It reads this setting again at SIGHUP."},
     {"log", "format", "WORD", AT(SETTING_CHOICE, log.format), .choices = {"auto", "text", "json"},
-     .fallback = "auto", .help = "auto: text on a terminal or in the journal, otherwise JSON."},
+     .fallback = "auto",
+     .help = "The log's format. With auto it is text on a terminal or in the journal, and "
+             "otherwise JSON."},
     {"log", "file", "FILE", TEXT_AT(log.file), .derived = "standard error",
      .help = "The log file. Opened again at SIGHUP, for logrotate."},
     {"ui", "title", "TEXT", TEXT_AT(ui.title), .is_prose = true, .fallback = "Live Tea",
@@ -526,7 +539,8 @@ const struct setting settings[] = {
          "Time zone for browsers without JavaScript, such as Europe/Oslo. Others use their own."},
     {"ui", "timezone_offset", "OFFSET", AT(SETTING_OFFSET, ui.timezone_offset), .fallback = "0",
      .sharing = SHARE_AT_START,
-     .help = "Used if timezone is empty: minutes east of UTC, or like +02:00, all year."},
+     .help = "A fixed offset from UTC that applies if ui.timezone is empty. Write it as +02:00, or "
+             "in minutes as 120."},
     {"node", "hooks", "TEXT", TEXT_AT(node.hooks), .sharing = SHARE_AT_ONCE},
     {"accounts", "oidc_secret", "TEXT", TEXT_AT(accounts.oidc_secret), .sharing = SHARE_AT_ONCE},
 };

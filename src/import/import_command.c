@@ -256,15 +256,13 @@ const struct cli_command import_any_command = {
     .arguments = "FILE | slack EXPORT... [--data-dir DIR] [options]",
     .summary = "creates the data directory of a new cluster from NDJSON or Slack",
     .help =
-        "FILE has one event a line, from number 1 on, as 'livetea export' writes them; - is\n"
-        "standard input. Messages keep their numbers, times and digests. A file with a gap, a\n"
-        "repetition or a changed word is refused, and so is one that was cut off.\n"
-        "Each uploaded file is checked against its digest.\n"
+        "FILE comes from 'livetea export'; - is standard input. Messages keep their numbers,\n"
+        "times and digests. The command refuses a file that was changed or cut off, and checks\n"
+        "each uploaded file against its digest.\n\n"
         "EXPORT is Slack's zip file, or the folder that it was unpacked into. People, rooms,\n"
-        "messages, threads, reactions and files keep their times. A report counts what is "
-        "skipped.\n"
-        "Several exports of one workspace are merged, and with --backup also a chat that is in "
-        "use.\n"
+        "messages, threads, reactions and files keep their times. A report counts what is\n"
+        "skipped. Several exports of one workspace are merged. With --backup, they are also\n"
+        "merged with a chat that is in use.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the file cannot be used. After an\n"
         "error nothing stays on disk.",
     COMMAND_OPTIONS(import_options),

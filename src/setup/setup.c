@@ -131,13 +131,12 @@ const struct cli_command setup_command = {
     .arguments = "NAME | --join TOKEN",
     .summary = "sets up this machine: the node, TLS by Caddy, and a nightly backup",
     .help =
-        "With a DNS name that points to this machine, it starts a chat with accounts, and prints\n"
-        "the first administrator's link. With --join, it adds this machine to a chat.\n"
-        "If `restore` or `import` has filled /var/lib/livetea, it starts that chat instead.\n"
-        "Without the Debian package, it first installs this program in /usr/local.\n"
-        "Run it again to change the name, or after this machine's address has changed.\n"
-        "It adds one line to /etc/caddy/Caddyfile. In livetea.conf it changes only the lines that\n"
-        "it needs, and nothing if it did not begin that file.\n"
+        "NAME is a DNS name that points to this machine. Setup starts a chat with accounts, and\n"
+        "prints the first administrator's link. If `restore` or `import` has filled\n"
+        "/var/lib/livetea, it starts that chat instead. With --join, it adds this machine to a\n"
+        "chat. Run it again to change the name, or after this machine's address has changed.\n\n"
+        "Setup adds one line to /etc/caddy/Caddyfile. It edits livetea.conf only if it created\n"
+        "that file. Without the Debian package, it first installs this program in /usr/local.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",
     COMMAND_OPTIONS(setup_options),
     .words_max = 1,
