@@ -49,9 +49,13 @@ install(FILES ${manual}/livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-comple
 install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES ${manual}/livetea.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
-file(GLOB pages CONFIGURE_DEPENDS docs/*.md) # all, because they link to each other
+# Rewrites the two reference pages in docs. tests/e2e/manual.mjs fails if they are stale.
+add_custom_target(reference
+    COMMAND ${CMAKE_SOURCE_DIR}/scripts/reference.mjs $<TARGET_FILE:livetea_manual> VERBATIM)
+
+# All pages and pictures, because they link to each other.
+install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog.Debian.gz
-    ${pages} docs/openapi.yaml
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/Caddyfile deploy/grafana-dashboard.json deploy/haproxy.cfg deploy/nginx.conf
     deploy/prometheus-rules.yml deploy/prometheus.yml DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)

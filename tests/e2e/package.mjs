@@ -76,6 +76,9 @@ describe('the Debian package', () => {
     for (const name of ['bin/livetea', 'lib/systemd/system/livetea.service', 'share/man/man1/livetea.1.gz', 'share/man/man5/livetea.conf.5.gz', 'share/doc/livetea/examples/nginx.conf']) {
       assert.ok(installed.includes(`/usr/${name}`), name);
     }
+    for (const name of run('find', [path.join(top, 'docs'), '-type', 'f', '-printf', '%P\n']).split('\n')) {
+      assert.ok(!name || installed.includes(`/usr/share/doc/livetea/${name}`), name);
+    }
   });
 
   test('depends on a libraft that keeps committed entries, and on time zones', () => {
