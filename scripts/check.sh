@@ -3,8 +3,8 @@
 # git config core.hooksPath scripts/hooks
 #
 #   scripts/check.sh            all checks, the build, clang-tidy on changed lines, the quick tests
-#   scripts/check.sh --form     checks that need no build: format, includes, words, names, scripts,
-#                               JavaScript and styles, spelling, the systemd unit, cppcheck
+#   scripts/check.sh --form     checks that need no build: format, includes, words, names, links,
+#                               scripts, JavaScript and styles, spelling, the systemd unit, cppcheck
 #   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines
 #   scripts/check.sh --tidy     only clang-tidy, on all of src and cluster; takes some minutes
 #   scripts/check.sh --valgrind the unit tests of a release build under memcheck; takes some minutes
@@ -133,6 +133,7 @@ valgrind) step valgrind check_valgrind ;;
     step layers scripts/check-layers.sh
     step words scripts/check-words.sh
     step names scripts/check-names.mjs
+    step links scripts/check-links.mjs
     step mutations scripts/check-mutations.sh
     step attacks node tests/attack_list.mjs
     step scripts check_shell

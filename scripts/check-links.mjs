@@ -1,0 +1,112 @@
+#!/usr/bin/env node
+// Checks that every link within the project resolves. It does not follow links to other sites.
+//
+// - In Markdown, each link and picture needs its file and its anchor. If a link to source code has
+//   a name in backticks as its text, that file must define a function of that name.
+// - Other files may name a page, as in docs/settings.md#warnings or "Warnings" in docs/settings.md.
+//   The page and the heading must exist. Tests are left out, because they make up file names.
+//
+//   scripts/check-links.mjs [FILE...]     these files, or the whole project
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const top = fileURLToPath(new URL('..', import.meta.url));
+
+const FENCE = /^ *(`{3,})[^`\n]*\n[^]*?^ *\1`*$/gm;
+const CODE_SPAN = /(`+)(?:[^\n]|\n(?!\n))+?\1/g;
+/** The target of an inline link, of a link's definition, or of an HTML element. */
+const TARGET = /(?<=\]\(|^\[[^\]\n]+\]: |\b(?:src|srcset|href)=")[^\s)"]+/gm;
+const FUNCTION_LINK = /\[`(\w+)`\]\(([^)]+\.(?:c|m?js))\)/g;
+const PAGE_NAME = /(?:"([^"\\\n]+)\\?" (?:in|of) )?(?<![\w./:-])([\w./:-]*\w\.md)\b(#[\w-]+)?/g;
+const INSTALLED = /^(file:\/\/)?\/usr\/share\/doc\/livetea\//;
+const OTHER_SITE = /^[a-z]+:/;
+
+/** @param {string} file */
+const read = file => fs.readFileSync(file, 'utf8');
+
+/** @param {string} text is replaced by blanks, so that all positions stay */
+const blank = text => text.replace(/./g, ' ');
+
+/** @param {string} heading becomes its anchor, as on GitHub */
+const anchorOf = heading =>
+  heading
+    .toLowerCase()
+    .replace(/\]\(.*?\)|[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-');
+
+/** @param {string} page */
+function anchorsOf(page) {
+  const anchors = new Set();
+  for (const [, heading] of read(page)
+    .replace(FENCE, '')
+    .matchAll(/^#+ (.*)/gm)) {
+    let anchor = anchorOf(heading);
+    for (let n = 1; anchors.has(anchor); n++) anchor = `${anchorOf(heading)}-${n}`;
+    anchors.add(anchor);
+  }
+  return anchors;
+}
+
+/**
+ * @param {string} file
+ * @param {string} [anchor]
+ */
+const resolves = (file, anchor) => fs.existsSync(file) && (!anchor || anchorsOf(file).has(anchor));
+
+/**
+ * @param {string} file in C or JavaScript
+ * @param {string} name
+ */
+const defines = (file, name) =>
+  new RegExp(`^(\\w[\\w *]*[ *]| *(async )?(function )?)${name}\\([^;{]*\\)\\s\\{`, 'm').test(
+    read(file),
+  );
+
+/**
+ * @param {string} page
+ * @param {string} text
+ * @returns {Generator<[number, string]>} each problem, after its position
+ */
+function* brokenLinks(page, text) {
+  const prose = text.replace(FENCE, blank);
+  for (const { 0: target, index } of prose.replace(CODE_SPAN, blank).matchAll(TARGET)) {
+    if (OTHER_SITE.test(target)) continue;
+    const [name, anchor] = target.split('#');
+    const file = name ? path.join(path.dirname(page), name) : page;
+    if (!resolves(file, anchor)) yield [index, `${target} does not exist`];
+  }
+  for (const { 1: name, 2: target, index } of prose.matchAll(FUNCTION_LINK)) {
+    const file = path.join(path.dirname(page), target);
+    if (resolves(file) && !defines(file, name)) yield [index, `${target} does not define ${name}`];
+  }
+}
+
+/**
+ * @param {string} text
+ * @returns {Generator<[number, string]>} each problem, after its position
+ */
+function* brokenNames(text) {
+  for (const { 0: all, 1: heading, 2: name, 3: hash, index } of text.matchAll(PAGE_NAME)) {
+    const page = name.replace(INSTALLED, 'docs/');
+    const anchor = heading ? anchorOf(heading) : hash?.slice(1);
+    const isFound = ['.', 'docs'].some(dir => resolves(path.join(top, dir, page), anchor));
+    if (!isFound && !OTHER_SITE.test(page)) yield [index, `${all} does not exist`];
+  }
+}
+
+function projectFiles() {
+  process.chdir(top);
+  const files = execFileSync('scripts/sources', { encoding: 'utf8' }).trimEnd().split('\n');
+  return files.filter(file => file.endsWith('.md') || !/^tests\/|^node_modules|\.png$/.test(file));
+}
+
+for (const file of process.argv.length > 2 ? process.argv.slice(2) : projectFiles()) {
+  const text = read(file);
+  const problems = file.endsWith('.md') ? brokenLinks(file, text) : brokenNames(text);
+  for (const [index, problem] of problems) {
+    console.error(`${file}:${text.slice(0, index).split('\n').length}: ${problem}`);
+    process.exitCode = 1;
+  }
+}
