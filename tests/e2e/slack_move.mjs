@@ -172,6 +172,20 @@ else if (apart(import.meta.url)) describe('moving from Slack', () => {
     const kari = await claim(tea, /^https:\S+\/-\/reset\/\S+/m.exec(await guide.follow('Into a new chat'))[0], 'kari');
     assert.equal(JSON.parse((await ask('/api/me', kari)).text).role, 'admin');
     assert.equal(JSON.parse((await ask('/api/rooms/general/messages', kari)).text).messages.length, 3);
+  });
+
+  test('the commands of the page also work for a node that is started by hand', limit, async () => {
+    const tea = guide.named('tea-1');
+    const [fresh, merge] = guide.sections.get('Import without setup');
+    const serve = () => tea.must(`setsid livetea serve >>/run/log/livetea-by-hand 2>&1 &
+      until livetea accounts list; do sleep 0.2; done`);
+    await tea.must('systemctl stop livetea && rm -r /etc/livetea /var/lib/livetea');
+    await guide.type(fresh);
+    await serve();
+    assert.match(await tea.must('livetea accounts reset kari'), /\/-\/reset\//);
+    await guide.type(guide.sections.get('Into a chat in use')[0]);
+    assert.match(await guide.type(merge), /the import adds 0\./);
+    assert.match(await serve(), /Kari Nordmann/);
     assert.deepEqual(guide.untyped(), []);
   });
 });
