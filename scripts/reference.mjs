@@ -142,6 +142,8 @@ function commandsPage(roff) {
     '## Choose a node',
     'Most commands talk to a running node, which you name with `-n NODE`.',
     block(`.PP\n${parts.get('NODES')}`),
+    'Commands with the option `--secret-file` also need\n' +
+      "[the cluster's secret](settings.md#how-a-command-finds-its-node-and-secret).",
   ];
   return [COMMANDS_INTRO, index.join('\n'), ...nodes, ...blocks];
 }
