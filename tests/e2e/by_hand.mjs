@@ -1,4 +1,4 @@
-// Runs every command of docs/by-hand.md, and the upgrades of docs/guide.md, as a reader would type
+// Runs every command of docs/by-hand.md, and the upgrades of upgrading.md, as a reader would type
 // them. After each section it checks what the text promises.
 import assert from 'node:assert/strict';
 import net from 'node:net';
@@ -18,7 +18,7 @@ import { deadline, pause, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(120_000) };
 
 const guide = new Guide('by-hand.md');
-const others = new Map([...sectionsOf('guide.md'), ...sectionsOf('upgrading.md')]);
+const others = sectionsOf('upgrading.md');
 for (const section of upgrades) guide.sections.set(section, others.get(section));
 const named = name => guide.named(name);
 

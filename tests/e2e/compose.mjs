@@ -10,6 +10,7 @@ import { Authority, secure } from '../lib/authority.mjs';
 import { program, top } from '../lib/cluster.mjs';
 import { postJson } from '../lib/http.mjs';
 import { Machine, apart, problem } from '../lib/machines.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -59,8 +60,7 @@ async function type(line, more = {}) {
 
 async function follow(heading) {
   let said = '';
-  const section = read('docs/containers.md').split(`\n### ${heading}\n`)[1].split('\n##')[0];
-  for (const line of section.match(/^ {4}\S.*/gm)) said += await type(line.trim()) ?? '';
+  for (const line of commandsOf('containers.md', heading).split('\n')) said += await type(line) ?? '';
   return said;
 }
 

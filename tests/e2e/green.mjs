@@ -8,10 +8,11 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
-import { Cluster, top } from '../lib/cluster.mjs';
+import { Cluster } from '../lib/cluster.mjs';
 import { pack } from '../lib/deb.mjs';
 import { sectionsOf } from '../lib/guide.mjs';
 import { Machine, apart, lab, problem } from '../lib/machines.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { StandIn } from '../lib/providers.mjs';
 import { story } from '../lib/story.mjs';
@@ -70,8 +71,7 @@ function putCertificate(machine, seconds) {
 
 /* Types the commands of a section of docs/backups.md. A shared folder stands in for the store. */
 function follow(machine, heading) {
-  const section = fs.readFileSync(path.join(top, 'docs/backups.md'), 'utf8').split('\n## ').find(text => text.startsWith(heading));
-  const commands = section.match(/^ {4}.*/gm).map(line => line.slice(4)).join('\n');
+  const commands = commandsOf('backups.md', heading);
   return machine.must(commands.replace('sftp:store.example.com:chat', '/run/lab/store').replace('apt install', 'apt install -y'));
 }
 
@@ -184,9 +184,9 @@ else if (apart(import.meta.url)) describe('green', () => {
     await one.must('ls /var/backups/livetea/*.bak');
   });
 
-  test("a failed backup does not hold up the guide's upgrade", limit, async () => {
+  test("a failed backup does not hold up the manual's upgrade", limit, async () => {
     await says(one, 1, /The last backup has failed on tea-1/);
-    for (const { commands } of sectionsOf('guide.md').get('Upgrade').slice(0, 2)) {
+    for (const { commands } of sectionsOf('upgrading.md').get('Upgrade').slice(0, 2)) {
       const loop = `timeout 30 sh -c '${/^until .*/m.exec(commands)[0]}'`;
       await one.must(`${loop}; systemctl restart livetea; ${loop}; curl -fs localhost:4000/readyz`);
     }
@@ -222,7 +222,7 @@ else if (apart(import.meta.url)) describe('green', () => {
     for (const machine of [one, two, three]) await machine.remove();
     names.set(chat, [tea.address]);
 
-    assert.match(await follow(tea, 'From a burnt server'), /livetea members invite.*chat\.example\.com is up/s);
+    assert.match(await follow(tea, 'From a burnt server to the same chat'), /livetea members invite.*chat\.example\.com is up/s);
     await signIn(tea);
     const headers = { authorization: `Bearer ${token}` }, message = JSON.parse((await ask(tea, '/api/rooms/lobby/messages', { headers })).text).messages.at(-1);
     assert.equal(message.text, 'before the fire');

@@ -11,7 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
 import { Browser } from '../lib/browser.mjs';
 import { pack } from '../lib/deb.mjs';
-import { Guide, changes, upgrades } from '../lib/guide.mjs';
+import { Guide, changes } from '../lib/guide.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { story } from '../lib/story.mjs';
@@ -21,7 +21,7 @@ import { deadline, pause, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(180_000) };
 const chat = 'chat.example.com', system = process.env.LIVETEA_SYSTEM;
 const guide = new Guide('guide.md');
-for (const section of [...upgrades, ...changes]) guide.sections.delete(section);
+for (const section of changes) guide.sections.delete(section);
 
 let deb, names, authority, browser, kari, token, addresses;
 
@@ -140,6 +140,9 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await kari.connected();
     await kari.say('three machines');
   });
+
+  step('Check the cluster', () => until('all is well', async () =>
+    (await guide.follow('Check the cluster')).includes('All 3 nodes are up.'), 20_000, 200));
 
   step('When a machine fails: without its node it leads to another, and nothing travels in clear', async () => {
     const tea = guide.named('tea-1');

@@ -1,11 +1,10 @@
 // `livetea setup` from the static program, on machines that have Caddy but no package of ours.
 // LIVETEA_SYSTEM names a folder from debootstrap with systemd and Caddy, to use in their place.
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { Authority, secure } from '../lib/authority.mjs';
-import { top } from '../lib/cluster.mjs';
 import { Machine, apart, problem } from '../lib/machines.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { staticProgram } from '../lib/static.mjs';
 import { story } from '../lib/story.mjs';
@@ -71,8 +70,7 @@ else if (apart(import.meta.url)) describe('setup from the static program', () =>
   });
 
   test("the manual's commands restore the chat on a new machine", limit, async () => {
-    const manual = fs.readFileSync(`${top}/docs/any-linux.md`, 'utf8');
-    const [, commands] = /## Restore or import\n[^]*?\n((?: {4}.*\n)+)/.exec(manual);
+    const commands = commandsOf('any-linux.md', 'Restore or import');
     await type(one, 'livetea bots add survivor; livetea backup last.bak');
     const three = await start(3);
     await three.must('base64 -d >last.bak', { input: await one.must('base64 last.bak') });

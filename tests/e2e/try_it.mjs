@@ -10,6 +10,7 @@ import { Browser } from '../lib/browser.mjs';
 import { program, top } from '../lib/cluster.mjs';
 import { demoEnv } from '../lib/demo.mjs';
 import { request } from '../lib/http.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 import { linesOf } from '../lib/senders.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -27,7 +28,7 @@ function readSteps() {
     .exec(fs.readFileSync(path.join(top, 'README.md')))[1]
     .replace(/:400(\d)/g, (_, node) => `:${env.DEMO_HTTP_BASE + Number(node)}`);
   return {
-    commands: [...text.matchAll(/^ {4}(\S+(?: \S+)*)/gm)].map(match => match[1]),
+    commands: commandsOf('../README.md', 'Try it').split('\n'),
     people: peopleIn(text),
     clusterPage: /<(\S+\/cluster)>/.exec(text)[1],
   };

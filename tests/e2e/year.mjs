@@ -8,11 +8,11 @@ import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Authority, secure, selfSigned } from '../lib/authority.mjs';
-import { top } from '../lib/cluster.mjs';
 import { pack } from '../lib/deb.mjs';
 import { Guide, changes } from '../lib/guide.mjs';
 import { cookieOf } from '../lib/http.mjs';
 import { apart, lab, problem } from '../lib/machines.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 import { NameServer } from '../lib/name_server.mjs';
 import { StandIn, clientSecret } from '../lib/providers.mjs';
 import { story } from '../lib/story.mjs';
@@ -109,8 +109,7 @@ async function assertSharedSettingsWork() {
 
 /* Types a section of docs/backups.md. A shared folder stands in for the store. */
 function followBackups(machine, heading) {
-  const section = fs.readFileSync(path.join(top, 'docs/backups.md'), 'utf8').split('\n## ').find(text => text.startsWith(heading));
-  const commands = section.match(/(?<=^ {4}).*/gm).join('\n');
+  const commands = commandsOf('backups.md', heading);
   return machine.must(commands.replace('sftp:store.example.com:chat', '/run/lab/store').replace('apt install', 'apt install -y').replace(firstName, chat));
 }
 
@@ -256,7 +255,7 @@ else if (apart(import.meta.url)) describe('a year', () => {
     const tea = await start(4);
     pointTo(chat);
     for (const [file, input] of Object.entries(kept)) await tea.must(`cat >${file}; chmod 700 ${file}`, { input });
-    await followBackups(tea, 'From a burnt server');
+    await followBackups(tea, 'From a burnt server to the same chat');
     kari = new Visitor();
     await kari.submit(tea, '/-/sign-in?password', { do: 'sign-in', login: 'kari', password });
     await assertWell();

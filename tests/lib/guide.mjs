@@ -19,7 +19,7 @@ export function sectionsOf(name) {
   return sections;
 }
 
-/* by_hand.mjs types these sections of guide.md, because older releases have no `setup`. */
+/* by_hand.mjs types these sections of upgrading.md, because older releases have no `setup`. */
 export const upgrades = ['Upgrade', 'Upgrade from 0.1.0'];
 
 /* year.mjs types these. */
