@@ -595,25 +595,24 @@ static void other_encodings_are_named(void **state)
     assert_error(fixture, "[ui]\ntitle = B\xfcro\n", "is not UTF-8, but perhaps Latin-1");
 }
 
-/* Blocks in operations.md are indented by four spaces. Those with settings begin with a
- * [section]. */
 static void what_operations_md_shows_can_be_loaded(void **state)
 {
     struct fixture *fixture = *state;
     char line[1024], text[4096] = "";
     int blocks = 0;
-    bool goes_on = true;
+    bool is_in_block = false;
     FILE *file = fopen(OPERATIONS, "re");
     assert_non_null(file);
-    while (goes_on) {
-        goes_on = fgets(line, sizeof line, file) != NULL;
-        bool is_block = goes_on && strncmp(line, "    ", 4) == 0;
-        if (is_block && (text[0] != '\0' || line[4] == '[')) {
-            strncat(text, line + 4, sizeof text - strlen(text) - 1);
-        } else if (text[0] != '\0' && (!goes_on || line[0] != '\n')) {
+    while (fgets(line, sizeof line, file) != NULL) {
+        if (!is_in_block) {
+            is_in_block = strcmp(line, "```ini\n") == 0;
+        } else if (strcmp(line, "```\n") != 0) {
+            strncat(text, line, sizeof text - strlen(text) - 1);
+        } else {
             assert_loads(fixture, text);
             blocks++;
             text[0] = '\0';
+            is_in_block = false;
         }
     }
     fclose(file);
