@@ -22,9 +22,7 @@ const headingOrBlock =
  * @returns {Block[]}
  */
 export function blocksOf(page, heading) {
-  let source = fs.readFileSync(path.join(top, 'docs', page), 'utf8');
-  if (!source.includes('```sh'))
-    source = source.replace(/(?<=\n\n)( {4}.*\n)+/g, '    ```sh\n$&```\n');
+  const source = fs.readFileSync(path.join(top, 'docs', page), 'utf8');
   const blocks = [];
   let headings = [];
   let end = 0;
