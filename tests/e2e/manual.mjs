@@ -8,6 +8,7 @@ import path from 'node:path';
 import { after, test } from 'node:test';
 import { program, top } from '../lib/cluster.mjs';
 
+const generator = process.env.LIVETEA_MANUAL ?? `${program}_manual`;
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-manual-'));
 after(() => fs.rmSync(dir, { recursive: true }));
 
@@ -18,7 +19,7 @@ const read = (...parts) => fs.readFileSync(path.join(...parts), 'utf8');
 const help = (...words) => execFileSync(program, [...words, '--help'], { encoding: 'utf8' });
 
 test('the reference is current', () => {
-  execFileSync(path.join(top, 'scripts/reference.mjs'), [`${program}_manual`, dir]);
+  execFileSync(path.join(top, 'scripts/reference.mjs'), [generator, dir]);
   for (const page of ['settings-reference.md', 'command-reference.md']) {
     const advice = `docs/${page} is stale: run cmake --build --preset dev --target reference`;
     assert.ok(read(dir, page) === read(top, 'docs', page), advice);
