@@ -1,20 +1,25 @@
-// Makes the README's pictures, docs/room.png, phone.png and failover.png, on real clusters:
+// Makes the pictures in docs/ on real clusters:
 //
-//     node tests/e2e/readme_picture.mjs
+//     node tests/e2e/readme_picture.mjs           # the README's: room, phone and failover.png
+//     node tests/e2e/readme_picture.mjs --manual  # the manual's: chat-*.png
 //
 // They need Debian's fonts-inter and fonts-noto-color-emoji.
+import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { readUpTo } from '../lib/read_positions.mjs';
 import { startCompany } from '../lib/tea_company.mjs';
 import { pause, until } from '../lib/wait.mjs';
 
+const { manual } = parseArgs({ options: { manual: { type: 'boolean' } } }).values;
 const docs = fileURLToPath(new URL('../../docs', import.meta.url));
 // At these heights no line of text is cut off at the top.
 const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 656 };
-const company = await startCompany(), browser = await Browser.start();
+// Only the whole browser offers notifications, which the picture of the bell shows.
+const company = await startCompany(), browser = await Browser.start({ isWhole: manual });
 const room = `${company.node.url}/launch`, thread = `${room}/thread/${company.thread}`;
 
 /* Scrolls to the room's end and waits until that counts as read. */
@@ -71,11 +76,83 @@ async function makeFailover() {
   }
 }
 
+const around = { sides: 8, above: 8 }, last = '#messages > :last-child';
+
+/* Saves the smallest rectangle that has all these elements, with margins in pixels. */
+async function crop(tab, name, selectors, { sides = 0, above = 0, below = 8 } = {}) {
+  for (const selector of selectors) await tab.page.locator(selector).waitFor();
+  await tab.drawn();
+  const boxes = await Promise.all(selectors.map(one => tab.page.locator(one).boundingBox()));
+  const x = Math.min(...boxes.map(box => box.x)) - sides;
+  const y = Math.min(...boxes.map(box => box.y)) - above;
+  const width = Math.max(...boxes.map(box => box.x + box.width)) + sides - x;
+  const height = Math.max(...boxes.map(box => box.y + box.height)) + below - y;
+  const file = path.join(docs, `chat-${name}.png`);
+  await tab.page.screenshot({ path: file, clip: { x, y, width, height } });
+}
+
+/* The room is empty, so that no half-covered text shows behind the menus. */
+async function cropMenus(tab) {
+  const { page } = tab;
+  await tab.open(`${company.node.url}/tasting`);
+  await page.getByRole('button', { name: 'Not now' }).click();
+  await page.click('#menu-button');
+  await crop(tab, 'room-menu', ['.head', '#menu']);
+  await page.keyboard.press('Escape');
+  await page.click('#bell-button');
+  await crop(tab, 'bell', ['#bell-button', '#bell', '#bell-device button'], around);
+  await page.keyboard.press('Escape');
+}
+
+async function cropActions(tab) {
+  for (const [who, text] of [['ola', 'Good morning!'], ['maja', 'Any news of the gift boxes?'],
+    ['tariq', 'They left on Monday.'], ['mei', 'The labels are ready.\nI printed 500.'],
+    ['ola', 'There is a van outside.'], ['kari', 'The boxes have arrived.']])
+    await company.say(who, 'shop', text);
+  await tab.open(`${company.node.url}/shop`);
+  await tab.page.hover(last);
+  await tab.page.getByRole('button', { name: 'More actions' }).click();
+  await crop(tab, 'actions', ['#messages > :nth-child(2)', last, '.sheet']);
+  await tab.page.keyboard.press('Escape');
+}
+
+/* Sends the first example of markup.md. */
+async function cropMarkup(tab) {
+  const page = fs.readFileSync(path.join(docs, 'markup.md'), 'utf8');
+  await company.say('ola', 'random', 'When do we open?'); // gets the date and the "New" line
+  await company.say('maja', 'random', /^````text\n(.*?)\n````$/ms.exec(page)[1]);
+  await tab.open(`${company.node.url}/random`);
+  await tab.page.mouse.move(0, 0);
+  await crop(tab, 'markup', [last]);
+}
+
+/* The sidebar gets each sign that rooms.md explains. */
+async function cropSidebar(tab) {
+  await tab.open(`${company.node.url}/random`);
+  await tab.page.click('#menu-button');
+  await tab.page.getByRole('button', { name: 'Mute', exact: true }).click();
+  await tab.page.locator('[name=muted][aria-pressed=true]').waitFor({ state: 'attached' });
+  await tab.open(`${company.node.url}/shop`);
+  await tab.page.fill('#compose', 'Who unpacks them?');
+  await read(tab);
+  await crop(tab, 'sidebar', ['.side .find', '.side section:last-of-type'], around);
+}
+
+async function makeManual() {
+  const kari = await company.signIn(browser, 'kari', { viewport: { width: 860, height: 768 } });
+  await cropMenus(kari);
+  await cropActions(kari);
+  await cropMarkup(kari);
+  await cropSidebar(kari);
+  await kari.page.setViewportSize(desk);
+  await kari.open(thread);
+  await crop(kari, 'thread', ['#panel header', '#panel .composer']);
+}
+
 try {
-  await makeFailover();
+  if (!manual) await makeFailover();
   for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
-  await makeDesktop();
-  await makePhones();
+  for (const make of manual ? [makeManual] : [makeDesktop, makePhones]) await make();
 } finally {
   await browser.stop();
   await company.cluster.down();
