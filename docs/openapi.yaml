@@ -11,7 +11,11 @@ info:
     with an unknown parameter or field is an error.
 
     Any request with a wrong or revoked token gets 401. Through a proxy's login, a read with a token
-    that may only write gets 403 `write_only`.
+    that may only write gets 403 `write_only`. A node that does not know a token first catches up
+    with the leader, so a new token works everywhere at once. If it cannot, it responds with 503.
+
+    The routes for pushes, notifications and unread counts also accept a page's cookie, with its
+    `Origin`.
 
     If a client reads a response very slowly, the node closes the connection in the middle of it.
 
@@ -379,7 +383,13 @@ paths:
       tags: [Files]
       operationId: uploadFile
       summary: Upload a whole file
-      description: The body is the file, or a form with one file. The form's other fields are ignored.
+      description: |
+        The body is the file, or a form with one file. The form's other fields are ignored. The
+        file's first bytes decide its type, and its name loses any folders. A transfer ends if
+        nothing moves for 30 s. Through a proxy, a refused upload may end as a reset connection.
+
+        A message without an `id` takes that of its first upload. In a message's `files`,
+        `{"upload":TOKEN,"preview":TOKEN}` adds a smaller picture to a file.
       parameters:
         - {name: name, in: query, description: Needed unless the body is a form, schema: {type: string}}
       requestBody:
@@ -523,6 +533,29 @@ paths:
       description: |
         hooks.md has the rules. Unknown members and parameters are no errors here. A request from an
         outgoing webhook of Live Tea gets 200 `ignored` and makes no message.
+
+        The body is JSON, or a form with JSON in the field `payload`, URL-encoded or multipart. The
+        `Content-Type` does not matter. The node repairs these mistakes:
+
+        | in the body | result |
+        |---|---|
+        | a real line break or tab in a string | kept |
+        | a string with an invalid escape, such as `C:\users\bob` | its backslashes are kept; only `\"` and `\\` are escapes |
+        | a CR without LF | a line break |
+        | an unencoded `%` or `&` in a form | kept, except `%` before two hexadecimal digits; `+` is a space |
+        | bytes that are not UTF-8 | read as Windows-1252 |
+        | half a surrogate pair | U+FFFD |
+        | a byte order mark, `\u0000`, other control characters | dropped |
+        | a comma before `}` or `]`; NUL at the end | dropped |
+        | a number that is too large for 64 bits | read as a string |
+        | a repeated key | the last value counts |
+
+        Once a long text has begun, its rest waits up to 30 s for the rate limit. A web thread holds
+        up to 64 MiB of long texts, and answers further ones with 503. After a node's start, a
+        message to a room's name waits up to 30 s until the node has read its history.
+
+        After an import from Slack, an unknown channel id gets 404 even with `follow_channel`,
+        because a private room may have had it.
       parameters:
         - {name: follow_channel, in: query, description: Lets `channel` choose another room, schema: {type: boolean}}
       requestBody: &slackMessage
@@ -573,7 +606,16 @@ paths:
       tags: [Chat]
       operationId: callLikeSlack
       summary: Call a method of Slack's Web API with a bot's token
-      description: hooks.md has the arguments. Use one of Slack's clients.
+      description: |
+        slack-api.md has the arguments. Use one of Slack's clients. The token is in the header, or
+        in a form's field `token`. In the second case, the body can have at most 64 KiB.
+
+        A page of results has up to 1,000 items, and ends early at 256 KiB. Each page of
+        `conversations.replies` also has the thread's first message. In an open cluster,
+        `conversations.list` has only the rooms that `/api/rooms` lists.
+
+        If `chat.update` needs more messages for a longer text, they appear at the end of the room
+        or the thread. An imported message whose `ts` is taken in its room gets the next free one.
       requestBody:
         content:
           application/json: &anyObject {schema: {type: object, additionalProperties: true}}
@@ -1244,6 +1286,13 @@ paths:
         Each call adds an event, so repeat it only if the session, the endpoint or the key has changed.
         Errors are 409 `push_off` and `no_push_key`, and 422 `invalid_endpoint`, `invalid_keys` and
         `invalid_origin`.
+
+        The device receives this JSON, encrypted as in RFC 8291. A push may arrive twice, with the
+        same `tag`. `app_badge` counts unread mentions and replies. A test push has neither field.
+
+            {"web_push":8030,"app_badge":2,"notification":{"title":"Kari in #lobby",
+             "tag":"livetea 48214","navigate":"https://tea.example/lobby/48214",
+             "timestamp":1790000000000,"app_badge":"2","body":"Lunch?"}}
       security: *person
       requestBody:
         content:
@@ -2570,7 +2619,7 @@ components:
                   first_write_ms: {type: integer, nullable: true, description: Until a quorum had stored its first entry}
         hooks:
           type: array
-          description: '*Private.* The outgoing webhooks (hooks.md)'
+          description: '*Private.* The outgoing webhooks (outgoing-webhooks.md)'
           items:
             type: object
             required: [name, number, behind, stuck, problem]

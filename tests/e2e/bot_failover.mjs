@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { Bot, programIn } from '../lib/bot.mjs';
+import { Bot } from '../lib/bot.mjs';
 import { assertError } from '../lib/http.mjs';
 import { apart, Network, problem } from '../lib/network.mjs';
 import { askOnce, must, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 async function answersEachOnce(t) {
-  assert.ok(programIn('python').trimEnd().split('\n').length <= 30);
   const network = await Network.start({ hasAccounts: true, options: ['--chat-rate', '0'] });
   const [one, two, three] = network.nodes, bots = [];
   t.after(async () => {

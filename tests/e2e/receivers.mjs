@@ -9,7 +9,8 @@ import https from 'node:https';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { Cluster, freePorts, top } from '../lib/cluster.mjs';
+import { Cluster, freePorts } from '../lib/cluster.mjs';
+import { blocksOf } from '../lib/manual.mjs';
 import { postJson, request } from '../lib/http.mjs';
 import { change } from '../lib/members.mjs';
 import { deadline, until } from '../lib/wait.mjs';
@@ -58,11 +59,11 @@ class Receiver {
   texts() { return this.got.filter((event, i) => event.number !== this.got[i - 1]?.number).map(({ text }) => text); }
 }
 
-/* The server of docs/hooks.md. */
+/* The server of docs/outgoing-webhooks.md. */
 const page = { said: '', child: null };
 async function startPage(secret) {
   const [port] = await freePorts(1);
-  const code = fs.readFileSync(path.join(top, 'docs/hooks.md'), 'utf8').split('```python\n')[1].split('```\n')[0];
+  const code = blocksOf('outgoing-webhooks.md').find(one => one.language === 'python').text;
   page.child = spawn('python3', ['-c', code], { env: { ...process.env, KEY: secret, PORT: String(port) }, stdio: ['ignore', 'pipe', 'ignore'] });
   page.child.stdout.on('data', text => { page.said += text; });
   process.once('exit', () => page.child.kill('SIGKILL'));

@@ -4,18 +4,18 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { program, top } from './cluster.mjs';
+import { program } from './cluster.mjs';
+import { blocksOf } from './manual.mjs';
 
-const page = fs.readFileSync(path.join(top, 'docs/bots.md'), 'utf8');
-const setup = page.match(/(?<=\n\n)( {7}.*\n)+/)[0];
-export const programIn = language => page.split(`\`\`\`${language}\n`)[1].split('```\n')[0];
+const firstBlockIn = language => blocksOf('bots.md').find(one => one.language === language).text;
+const setup = firstBlockIn('sh');
 
 /* A bot in its own directory, with a new token or that of `twin`. It uses the nodes at `urls`. */
 export class Bot {
   constructor(cluster, language, { twin, urls = cluster.urls() } = {}) {
     this.dir = fs.mkdtempSync(path.join(cluster.dir, 'bot-'));
     this.env = { LANG: 'C.UTF-8', LIVETEA_NODE: urls, PATH: `${path.dirname(path.resolve(program))}:${process.env.PATH}` };
-    fs.writeFileSync(path.join(this.dir, 'bot'), programIn(language), { mode: 0o755 });
+    fs.writeFileSync(path.join(this.dir, 'bot'), firstBlockIn(language), { mode: 0o755 });
     if (twin) {
       fs.copyFileSync(path.join(twin.dir, 'token'), path.join(this.dir, 'token'));
       return;
