@@ -39,11 +39,12 @@ bool join_was_used(const char *folder, const char *token)
     return file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
 }
 
+/* Without a token, any valid secret counts. */
 static bool has_secret(const char *path, const struct join_token *token)
 {
     struct secret secret;
-    bool is_right =
-        secret_read(&secret, path, NULL) == 0 && join_token_is_of(token, secret_slice(&secret, 0));
+    bool is_right = secret_read(&secret, path, NULL) == 0 &&
+                    (token == NULL || join_token_is_of(token, secret_slice(&secret, 0)));
     crypto_forget(&secret, sizeof secret);
     return is_right;
 }
@@ -165,19 +166,23 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     snprintf(folder, sizeof folder, "%s/" JOINED_DIR, path);
     if (join_was_used(folder, text)) return 0;
     (void)join_token_read(&token, slice_make(text, strlen(text)));
-    bool has_any_secret = access(config->node.secret_file, F_OK) == 0;
     bool is_used = data_dir_is_used(path, NULL), is_healing = !is_used && is_members_dir(path);
     bool has_joined = (is_used || is_healing) && access(folder, F_OK) == 0; /* by another token */
+    /* A token that was left in the settings may fail, because it is older than the secret. */
+    bool can_start = has_joined && has_secret(config->node.secret_file, NULL);
     if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
-        if (has_joined) return 0;
+        if (can_start) return 0;
+        if (has_joined)
+            return errmsg_fail(errmsg, ERR_CONFIG,
+                               "%s does not know the member that made this token. Make a token on "
+                               "another member, or move the directory away",
+                               path);
         return errmsg_fail(
             errmsg, ERR_CONFIG,
             "%s belongs to a cluster already, and a join token needs an empty directory. "
             "Move the directory away, or start without the token",
             path);
     }
-    /* A token that was left in the settings may fail, because it is older than the secret. */
-    bool can_start = has_joined && has_any_secret;
     int rv = is_healing ? data_dir_lock(&dir, path, errmsg)
                         : data_dir_open(&dir, path, config->node.name, errmsg);
     if (rv != 0) return rv;

@@ -196,6 +196,20 @@ test('a token brings back a member that has lost only the secret', limit, async 
   assert.deepEqual(await loseAndInvite(cluster.nodes[1], 'secret'), { hasNewId: false });
 });
 
+test('a member with a damaged secret is told why a token does not help', limit, async () => {
+  const node = cluster.nodes[1], token = await invite(cluster.up.find(one => one !== node));
+  const serve = given => run(['serve', ...node.options(['--cluster-join-token', given])]);
+  const members = path.join(node.dataDir, 'MEMBERS');
+  await node.stop();
+  fs.truncateSync(path.join(node.dataDir, 'secret'), 10);
+  const [port] = await freePorts(1), astray = forge(token, parts => { parts.address = `127.0.0.1:${port}`; });
+  assert.match((await serve(astray)).err, new RegExp(`127.0.0.1:${port}`));
+  fs.renameSync(members, `${members}.away`);
+  assert.match((await serve(token)).err, /does not know the member that made this token/);
+  fs.renameSync(`${members}.away`, members);
+  await node.start(['--cluster-join-token', token]).ready();
+});
+
 test('a token gives no vote to a stand-by that has lost its directory', limit, async () => {
   const node = await stranger(6);
   fs.mkdirSync(node.dataDir, { mode: 0o700 });
