@@ -78,7 +78,7 @@ done <<<"$rules"
 
 # Perl pattern, a tab, and what to write instead. Plain English must hardly ever match.
 phrases='
-(?<![\w.\x27"-])(Who (?!is |are |may |can )|Whoever )(?!.*\?)	name the actor, and start with it
+(?<![\w.\x27"-])(Who (?!is |are |may |can |reacted\*\*)|Whoever )(?!.*\?)	name the actor, and start with it
 (^|[.:;!?"(/*#] +)Of (?!course\b)	start with the subject
 ^(?!#+ ).*(^|[.:;!?"(/*] +)What (is|are|was|were|came|comes|goes|has|does|stands|lies|waits) (?!.*\?)	name the subject
 (?<!here )(?<=[\w)"] )(is|are|was|were) none\b	invalid, missing, unknown
