@@ -367,12 +367,13 @@ static void on_response_member(struct node *node, const char *where,
         node_note_response(node, where, error_message, true);
         node_rival_responded(node, where, response);
     }
-    if (!is_ours) return;
+    /* An emptied founder has our cluster's id, but it only lists its peers line. */
+    if (!is_ours || response->index == 0) return;
     node_rollback_answered(node, where, response);
     ask_moved(node, response);
     /* This node was let in, but stopped before it received any of the log. */
     bool is_lost = node->raft_is_open && node->raft.configuration.n == 0;
-    if (response->index > 0 && is_lost) node_take_told(node, response);
+    if (is_lost) node_take_told(node, response);
     node_rejoin_if_replaced(node, response, node_joined(node));
     if (response->verdict == MEMBERSHIP_REMOVED && response->index > node_joined(node))
         node_was_removed(node);

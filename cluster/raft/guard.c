@@ -99,6 +99,24 @@ static void vote_without_a_vote(struct guard *guard, struct raft_message *messag
     *role = before;
 }
 
+/* The log of a node that has healed may still end before the list with its new id. raft only looks
+ * whether it is listed, so it borrows a place for this step. An empty log gives no vote, because
+ * nobody would notice the loss of such a log and its votes (node_note_begun). */
+static void answer_candidate(struct guard *guard, struct raft_message *message)
+{
+    struct raft *raft = guard->raft;
+    if (guard_own_role(raft) != NULL || raft->state != RAFT_FOLLOWER || raft->last_stored == 0 ||
+        raft->configuration.n == 0) {
+        vote_without_a_vote(guard, message);
+        return;
+    }
+    struct raft_server *place = &raft->configuration.servers[0], before = *place;
+    place->id = raft->id;
+    place->role = RAFT_STANDBY;
+    vote_without_a_vote(guard, message);
+    *place = before;
+}
+
 static void on_recv(struct raft_io *io, struct raft_message *message)
 {
     struct guard *guard = guard_of(io);
@@ -111,7 +129,7 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
         message->append_entries.version = 0;
     }
     if (message->type == RAFT_REQUEST_VOTE) {
-        vote_without_a_vote(guard, message);
+        answer_candidate(guard, message);
     } else {
         receive(guard, message);
     }

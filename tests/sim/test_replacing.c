@@ -260,6 +260,34 @@ static void a_follower_takes_over_if_the_leader_does_not_replace(void **state)
     WAIT_FOR(is_ready(place));
 }
 
+/* Its log ends before the list that has its new id. */
+static void a_node_votes_with_a_part_of_the_log(void **state)
+{
+    nodes_begin_healing(3, 8192, 0);
+    nodes_write_many(0, 3, "before");
+    unsigned head = leader(), place = nodes_follower();
+    heal_until(place, ADMITTED);
+    WAIT_FOR(cluster.computers[place].disk.log.count > 0);
+    computer_kill(&cluster.computers[head], true);
+    nodes_boot(place);
+    assert_false(lists(place, id_of(place)));
+    WAIT_FOR(is_ready(place));
+    assert_int_equal(nodes_write_many(place, 1, "after"), 4);
+}
+
+/* An emptied founder responds with its peers line, which has the former id. */
+static void a_peers_line_does_not_undo_an_admission(void **state)
+{
+    begin(3);
+    unsigned head = leader(), place = (head + 1) % 3, third = (head + 2) % 3;
+    heal_until(place, ADMITTED);
+    uint64_t admitted = id_of(place);
+    computer_kill(&cluster.computers[head], true);
+    nodes_boot_empty(third);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_int_equal(id_of(place), admitted);
+}
+
 /* ---- removed nodes ---- */
 
 static void a_node_without_a_log_finds_members_that_have_moved(void **state)
@@ -466,6 +494,8 @@ int main(int argc, char **argv)
         TEST(the_new_id_does_not_help_to_commit_its_own_admission),
         TEST(booted_members_do_not_wait_for_a_former_id),
         TEST(a_follower_takes_over_if_the_leader_does_not_replace),
+        TEST(a_node_votes_with_a_part_of_the_log),
+        TEST(a_peers_line_does_not_undo_an_admission),
         TEST(a_node_without_a_log_finds_members_that_have_moved),
         TEST(a_node_that_is_emptied_after_its_removal_waits),
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
