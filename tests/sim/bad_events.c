@@ -94,6 +94,16 @@ static bool has_copy(struct simulation *simulation, uint64_t number)
     return false;
 }
 
+bool bad_events_is_destroyed(struct simulation *simulation, uint64_t number)
+{
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *computer = &simulation->computers[i];
+        if (computer->had_bad_event && !computer->is_clone && number <= computer->durable)
+            return !has_copy(simulation, number);
+    }
+    return false;
+}
+
 bool bad_events_lack_a_copy(struct simulation *simulation)
 {
     for (unsigned i = 0; i < simulation->count; i++) {

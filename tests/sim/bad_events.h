@@ -6,7 +6,9 @@
 bool bad_events_flip(struct computer *victim, uint64_t number);
 /* The random fault. */
 void bad_events_strike(struct computer *victim);
-/* Is some event damaged on every voter that has it? */
+/* Is this event damaged on every voter that has it? */
+bool bad_events_is_destroyed(struct simulation *simulation, uint64_t number);
+/* Is there such an event? */
 bool bad_events_lack_a_copy(struct simulation *simulation);
 /* Call it at rest. Complains if a store is still damaged, or has an erased text again. */
 void bad_events_check(struct simulation *simulation);

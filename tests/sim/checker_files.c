@@ -5,6 +5,7 @@
 
 #include <utlist.h>
 
+#include "bad_events.h"
 #include "base/mem.h"
 #include "cluster/members/change.h"
 
@@ -85,9 +86,10 @@ bool known_file_is_durable(const struct known_file *file, const struct computer 
     struct slice rest;
     uint64_t size = file->info.size;
     known_file_path(path, file, computer);
-    if (!file_disk_synced(&computer->file_disk, path, &rest) ||
-        rest.len != size + TRAILER * file_pieces(size))
-        return false;
+    struct process *process = process_leave(); /* its file errors must not strike the checker */
+    bool is_synced = file_disk_synced(&computer->file_disk, path, &rest);
+    process_return(process);
+    if (!is_synced || rest.len != size + TRAILER * file_pieces(size)) return false;
     for (uint64_t offset = 0; rest.len > 0; offset += FILE_PIECE) {
         size_t len = file_piece_len(size, offset);
         if (!is_piece(file, offset, slice_first(rest, len))) return false;
@@ -202,6 +204,16 @@ static bool is_deposed(const struct computer *leader)
     return false;
 }
 
+/* Only its event says that a file is needed. Counts the exception if no voter can read that. */
+static bool is_excused(struct simulation *simulation, const struct known_file *file)
+{
+    struct process *process = process_leave();
+    bool is_destroyed = bad_events_is_destroyed(simulation, file->number);
+    process_return(process);
+    if (is_destroyed) simulation->exceptions[EVENT_DESTROYED] = true;
+    return is_destroyed;
+}
+
 static void check_change(const struct computer *leader, const struct change_view *view,
                          const struct change_member *changed)
 {
@@ -216,7 +228,8 @@ static void check_change(const struct computer *leader, const struct change_view
             voters++;
             holders += is_held(simulation, file, member->name, member == changed);
         }
-        if (2 * holders <= voters) complain(leader, "FILE_LEFT_BEHIND", file);
+        if (2 * holders <= voters && !is_excused(simulation, file))
+            complain(leader, "FILE_LEFT_BEHIND", file);
         simulation->file_facts[FILES_IN_CHANGES]++;
     }
 }

@@ -27,12 +27,14 @@ struct process *process_leave(void)
 {
     struct process *process = running;
     running = NULL;
+    faulty_disarm();
     return process;
 }
 
 void process_return(struct process *process)
 {
     running = process;
+    if (process != NULL && process->has_faulty_files) faulty_resume();
 }
 
 /* ---- memory ---- */

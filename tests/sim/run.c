@@ -50,12 +50,22 @@ static void run_and_start(struct simulation *simulation, uint64_t for_ms)
 
 /* ---- the end of a run ---- */
 
+/* Returns how much longer the nodes may take, if only cluster.boot_wait can end their wait. */
+static uint64_t excuse_wait(struct simulation *simulation)
+{
+    if (simulation->boot_wait_ms == UINT32_MAX || ledger_why_stuck(simulation) != WAIT_UNANSWERED)
+        return 0;
+    simulation->exceptions[WAIT_UNANSWERED] = true;
+    return simulation->boot_wait_ms;
+}
+
 /* Nodes are soon up to date, whatever clients do meanwhile. */
 static bool settle(struct simulation *simulation, struct run_result *result)
 {
     uint64_t repaired_ms = simulation->schedule.now_ms;
     uint64_t most_ms = LEVEL_MS + (simulation->losses > 1 ? DELAY_MS : 0);
-    while (!simulation_is_level(simulation)) {
+    for (uint64_t step = 0; !simulation_is_level(simulation); step++) {
+        if (step == LEVEL_MS / STEP_MS) most_ms += excuse_wait(simulation);
         if (simulation->schedule.is_halted || simulation->schedule.now_ms - repaired_ms > most_ms)
             return false;
         run_and_start(simulation, STEP_MS);

@@ -52,11 +52,36 @@ static void a_log_of_another_cluster_is_no_copy(void **state)
     end_of((struct run_options){.seed = 201515}, &report);
 }
 
+/* A file error is due just when the checker looks for the copies of a file. */
+static void file_errors_spare_the_checker(void **state)
+{
+    struct checker_report report;
+    end_of((struct run_options){.seed = 301202}, &report);
+}
+
+/* An only voter has a bad bit in a message with a file, and then promotes another node. */
+static void nobody_can_fetch_the_file_of_a_destroyed_event(void **state)
+{
+    struct checker_report report;
+    end_of((struct run_options){.seed = 301019}, &report);
+}
+
+/* Two nodes boot, and know the emptied third one only at the address of its clone. */
+static void a_cluster_recovers_after_a_whole_boot_wait(void **state)
+{
+    struct checker_report report;
+    end_of((struct run_options){.seed = 302330}, &report);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_seed_repeats_its_run),
-                                       cmocka_unit_test(a_seed_with_files_repeats_its_run),
-                                       cmocka_unit_test(seeds_that_once_failed_are_good),
-                                       cmocka_unit_test(a_log_of_another_cluster_is_no_copy)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_seed_repeats_its_run),
+        cmocka_unit_test(a_seed_with_files_repeats_its_run),
+        cmocka_unit_test(seeds_that_once_failed_are_good),
+        cmocka_unit_test(a_log_of_another_cluster_is_no_copy),
+        cmocka_unit_test(file_errors_spare_the_checker),
+        cmocka_unit_test(nobody_can_fetch_the_file_of_a_destroyed_event),
+        cmocka_unit_test(a_cluster_recovers_after_a_whole_boot_wait)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
