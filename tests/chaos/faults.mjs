@@ -79,11 +79,13 @@ function startHarmed(node) {
   node.start().expectedEnd = node.program !== undefined;
 }
 
-/* Waits until such a node votes again, and resolves to how it got there. Only release 0.4.0 gets
- * an operator's help. */
+/* Waits until such a node votes again, and resolves to how it got there. Only release 0.4.0 needs
+ * an operator's help: it neither heals nor admits a healing node. */
 async function recovery(cluster, node) {
-  const isReady = await node.ready(node.expectedEnd ? 15_000 : 120_000).catch(error => {
-    if (!node.expectedEnd) throw error;
+  const isOld = one => one.program !== undefined;
+  const canHeal = !isOld(node) && !others(cluster, [node]).every(isOld);
+  const isReady = await node.ready(canHeal ? 120_000 : 15_000).catch(error => {
+    if (canHeal) throw error;
   });
   if (!isReady) await rejoin(cluster, node);
   node.expectedEnd = false;

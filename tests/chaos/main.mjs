@@ -196,7 +196,11 @@ async function runSeed(seed, options, isApart) {
       histories.push(events);
       const log = events && events.map(({ number, id, text, room, type, about, reply_to: quoted, sender: by }) =>
         [number, history.ids.get(id) ?? text, room, { type, about: about ?? quoted, by, text }]);
-      history.add({ op: 'final', n: node.number, log, states: log && await statesOf(node) });
+      const states = log && await statesOf(node).catch(error => {
+        problems.push(`${node.name} does not list its messages: ${error.message}`);
+        return null;
+      });
+      history.add({ op: 'final', n: node.number, log, states });
     }
     // Give the last diff time to reach the pages.
     const last = Math.max(...histories.map(events => events?.at(-1)?.number ?? 0));
