@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/buf.h"
 #include "base/slice.h"
 #include "cluster/health/checks.h"
 
@@ -293,12 +294,23 @@ static void add_settings(struct causes *causes, const struct cluster_status *clu
 {
     const struct member_status *first = NULL;
     struct slice word = {0};
+    members named = 0;
     for (size_t i = 0; i < cluster->members_count; i++) {
         const struct member_status *member = &cluster->members[i];
         struct slice values = slice_from(member->settings.values);
-        if (member->state == MEMBER_AWAY) continue;
+        if (member->state == MEMBER_AWAY || (named & bit(i)) != 0) continue;
         if (member->settings.problem[0] != '\0') {
-            add(causes, "%s %s", member->name, member->settings.problem);
+            LOCAL_BUF(others, QUORUM_CAUSES_MAX);
+            for (size_t k = i + 1; k < cluster->members_count; k++) {
+                const struct member_status *other = &cluster->members[k];
+                bool is_same = strcmp(other->settings.problem, member->settings.problem) == 0;
+                if (!is_same || other->state == MEMBER_AWAY) continue;
+                buf_printf(&others, "%s %s", others.len == 0 ? " The same goes for" : ",",
+                           other->name);
+                named |= bit(k);
+            }
+            add(causes, "%s %s%.*s%s", member->name, member->settings.problem, (int)others.len,
+                others.len > 0 ? others.at : "", others.len > 0 ? "." : "");
             continue; /* `config set` would not help */
         }
         if (values.len == 0 || word.len > 0) continue;

@@ -161,6 +161,7 @@ test('single sign-on, webhooks and push begin without a restart', limit, async (
 
 test('status names the nodes that need a restart, and a new node needs none', limit, async () => {
   assert.match(await config('set ui.title Kettle'), /Restart each node/);
+  await names(/tea-1 needs a restart .* The same goes for tea-2, tea-3\./);
   for (const node of cluster.nodes) {
     await names(new RegExp(`${node.name} needs a restart to use the shared ui.title`));
     if (node === cluster.nodes[0]) {

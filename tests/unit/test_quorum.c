@@ -184,6 +184,21 @@ static void an_emptied_node_is_not_counted_on(void **state)
     assert_int_equal(quorum_of(&cluster).may_fail, 0);
 }
 
+static void nodes_with_the_same_problem_of_settings_are_one_cause(void **state)
+{
+    char causes[QUORUM_CAUSES_MAX];
+    (void)state;
+    situation("vvvav");
+    for (size_t i = 0; i < cluster.members_count; i++) {
+        struct member_status *member = &cluster.members[i];
+        snprintf(member->settings.problem, sizeof member->settings.problem, "%s",
+                 i == 1 ? "differs." : "needs a restart.");
+    }
+    quorum_causes(causes, &cluster);
+    assert_string_equal(causes,
+                        "tea-1 needs a restart. The same goes for tea-3, tea-5. tea-2 differs.");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -193,6 +208,7 @@ int main(void)
         cmocka_unit_test(a_healing_is_a_warning_until_it_is_done),
         cmocka_unit_test(a_node_that_waits_after_a_boot_makes_no_quorum),
         cmocka_unit_test(an_emptied_node_is_not_counted_on),
+        cmocka_unit_test(nodes_with_the_same_problem_of_settings_are_one_cause),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
