@@ -55,6 +55,10 @@ add_custom_target(reference
 
 # All pages and pictures, because they link to each other.
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(CODE "
+    cmake_path(APPEND CMAKE_INSTALL_PREFIX \"${CMAKE_INSTALL_DOCDIR}\" OUTPUT_VARIABLE MANUAL)
+    string(PREPEND MANUAL \"\$ENV{DESTDIR}\")")
+install(SCRIPT cmake/InstalledLinks.cmake)
 install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog.Debian.gz
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/Caddyfile deploy/grafana-dashboard.json deploy/haproxy.cfg deploy/nginx.conf

@@ -81,6 +81,12 @@ describe('the Debian package', () => {
     }
   });
 
+  test('has a manual whose links resolve', () => {
+    const pages = filesOf(deb).filter(name => name.endsWith('.md'));
+    assert.ok(pages.length > 0);
+    run(path.join(top, 'scripts/check-links.mjs'), pages.map(name => path.join(unpacked, name)));
+  });
+
   test('depends on a libraft that keeps committed entries, and on time zones', () => {
     const depends = run('dpkg-deb', ['-f', deb, 'Depends']).trim().split(/, /);
     const raft = depends.map(text => /^libraft0 \(>= ([^)]+)\)$/.exec(text)?.[1]).find(Boolean);
