@@ -10,14 +10,19 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import querystring from 'node:querystring';
 import { fileURLToPath } from 'node:url';
 
 const top = fileURLToPath(new URL('..', import.meta.url));
 
-const FENCE = /^ *(`{3,})[^`\n]*\n[^]*?^ *\1`*$/gm;
-const CODE_SPAN = /(`+)(?:[^\n]|\n(?!\n))+?\1/g;
+const FENCE = /^ *(?:(`{3,})[^`\n]*\n[^]*?^ *\1`*|(~{3,}).*\n[^]*?^ *\2~*) *$/gm;
+const COMMENT = /^ *<!--[^]*?-->/gm;
+const CODE_SPAN = /(?<![`\\])(`+)(?!`)(?:[^\n]|\n(?!\n))+?(?<!`)\1(?!`)/g;
+const HEADING = /^ {0,3}#{1,6} +(.*?)(?: +#+)? *$/gm;
+/** The label in [text][label]. */
+const LABEL = /(?<=\])\[[^\]\n]+\]/g;
 /** The target of an inline link, of a link's definition, or of an HTML element. */
-const TARGET = /(?<=\]\(|^\[[^\]\n]+\]: |\b(?:src|srcset|href)=")[^\s)"]+/gm;
+const TARGET = /(?<=\]\(\s*|^ *\[[^\]\n]+\]:\s*|\b(?:src|srcset|href)=")[^\s)"]+/gm;
 const FUNCTION_LINK = /\[`(\w+)`\]\(([^)]+\.(?:c|m?js))\)/g;
 const PAGE_NAME = /(?:"([^"\\\n]+)\\?" (?:in|of) )?(?<![\w./:-])([\w./:-]*\w\.md)\b(#[\w-]+)?/g;
 const INSTALLED = /^(file:\/\/)?\/usr\/share\/doc\/livetea\//;
@@ -29,19 +34,20 @@ const read = file => fs.readFileSync(file, 'utf8');
 /** @param {string} text is replaced by blanks, so that all positions stay */
 const blank = text => text.replace(/./g, ' ');
 
+/** @param {string} text loses its code blocks and comments */
+const proseOf = text => text.replace(FENCE, blank).replace(COMMENT, blank);
+
 /** @param {string} heading becomes its anchor, as on GitHub */
 const anchorOf = heading =>
   heading
     .toLowerCase()
-    .replace(/\]\(.*?\)|[^\p{L}\p{N}_ -]/gu, '')
+    .replace(/\]\(.*?\)|[^\p{L}\p{M}\p{N}_ -]/gu, '')
     .replaceAll(' ', '-');
 
 /** @param {string} page */
 function anchorsOf(page) {
   const anchors = new Set();
-  for (const [, heading] of read(page)
-    .replace(FENCE, '')
-    .matchAll(/^#+ (.*)/gm)) {
+  for (const [, heading] of proseOf(read(page)).matchAll(HEADING)) {
     let anchor = anchorOf(heading);
     for (let n = 1; anchors.has(anchor); n++) anchor = `${anchorOf(heading)}-${n}`;
     anchors.add(anchor);
@@ -53,7 +59,8 @@ function anchorsOf(page) {
  * @param {string} file
  * @param {string} [anchor]
  */
-const resolves = (file, anchor) => fs.existsSync(file) && (!anchor || anchorsOf(file).has(anchor));
+const resolves = (file, anchor) =>
+  fs.existsSync(file) && (!anchor || (file.endsWith('.md') && anchorsOf(file).has(anchor)));
 
 /**
  * @param {string} file in C or JavaScript
@@ -70,12 +77,17 @@ const defines = (file, name) =>
  * @returns {Generator<[number, string]>} each problem, after its position
  */
 function* brokenLinks(page, text) {
-  const prose = text.replace(FENCE, blank);
-  for (const { 0: target, index } of prose.replace(CODE_SPAN, blank).matchAll(TARGET)) {
+  const prose = proseOf(text);
+  const words = prose.replace(CODE_SPAN, blank);
+  for (const { 0: target, index } of words.matchAll(TARGET)) {
     if (OTHER_SITE.test(target)) continue;
-    const [name, anchor] = target.split('#');
+    const [name, anchor] = target.split('#').map(part => querystring.unescape(part));
     const file = name ? path.join(path.dirname(page), name) : page;
     if (!resolves(file, anchor)) yield [index, `${target} does not exist`];
+  }
+  for (const { 0: label, index } of words.matchAll(LABEL)) {
+    const isDefined = words.toLowerCase().includes(`${label.toLowerCase()}:`);
+    if (!isDefined) yield [index, `${label} is not defined`];
   }
   for (const { 1: name, 2: target, index } of prose.matchAll(FUNCTION_LINK)) {
     const file = path.join(path.dirname(page), target);

@@ -33,8 +33,9 @@ test('the reference has every command, option and setting that --help lists', ()
     const section = sections.find(text => text.startsWith(`${command}\n`));
     assert.ok(section, command);
     const text = section.includes('settings-reference.md') ? section + settings : section;
+    const listed = text.match(/(?<=^- (Option: )?`(-\w, )?)--[a-z-]+/gm) ?? [];
     for (const [option] of help(command).matchAll(/(?<=^ {2}(-\w,| {3}) )--(?!help)[a-z-]+/gm)) {
-      assert.ok(text.includes(option), `${command} ${option}`);
+      assert.ok(listed.includes(option), `${command} ${option}`);
     }
   }
 });
@@ -76,6 +77,33 @@ test('the link checker finds missing files, anchors and functions in Markdown', 
       '[x](#the-ab_c) [x](a.md#the-ab_c-1) [`here`](a.c)',
       '`[x](b.md)` [x](https://example.com/b.md)',
       '````text\n```\n# comment\n[x](b.md)\n```\n````',
+    ],
+  );
+});
+
+test('the link checker reads Markdown as GitHub does', () => {
+  fs.writeFileSync(path.join(dir, 'a b.sh'), '# comment\n');
+  fs.writeFileSync(path.join(dir, 'c.sh'), '# comment\n');
+  assertReported(
+    'c.md',
+    [
+      '[x]( b.md)',
+      '  [y]:b.md',
+      '\\` [x](b.md) \\`',
+      '`a``b` [x](b.md) `c`',
+      '[x](#tildes)',
+      '[x](#hidden)',
+      '[x](#seven)',
+      '[x](c.sh#comment)',
+      '[x][undefined]',
+    ],
+    [
+      '~~~\n# tildes\n~~~ ',
+      '<!--\n# hidden\n-->',
+      '####### seven',
+      '## Closed ##',
+      '  # Blåbær ',
+      '[x](#closed) [x](#bl%C3%A5b%C3%A6r) [x](a%20b.sh) [x][Y]',
     ],
   );
 });
