@@ -30,8 +30,9 @@ const ESCAPES = { e: '\\', '-': '-', '(aq': "'", '(ga': '`', '(ha': '^', '(ti': 
 
 /** Code that the help puts in quotes. */
 const QUOTED = /`([^`]+)`|'(livetea [^']+)'/;
-/** Code without quotes: options, paths, variables, URLs, patterns and names with an underscore. */
-const BARE = /(?<=^|[ (])((?:--?[a-z]|\.?\/|\$|\*|https?:|mailto:|[\w.]+_)\S*?)(?=[.,;:)]*(?: |$))/;
+/** Code without quotes: options, paths, variables, URLs, patterns and names with _ or a dot. */
+const BARE =
+  /(?<=^|[ (])((?:--?[a-z]|\.?\/|\$|\*|https?:|mailto:|[\w.]+_|[a-z][\w-]*\.(?!md)[a-z])\S*?)(?=[.,;:)]*(?: |$))/;
 const CODE = new RegExp(`${QUOTED.source}|${BARE.source}`, 'g');
 
 /** @param {string} roff text, whose fonts are dropped */

@@ -191,8 +191,9 @@ const struct cli_command serve_command = {
     .name = "serve",
     .arguments = "[-c FILE] [--SECTION-KEY VALUE ...]",
     .summary = "runs a node",
-    .help = "SIGTERM and SIGINT drain, then stop; a second one stops at once. SIGHUP reopens the\n"
-            "log file and reads the log level again. SIGUSR1 logs the node's status.\n"
+    .help = "On SIGTERM or SIGINT, the node sends its browsers to other nodes, and then stops.\n"
+            "A second signal stops it at once. SIGHUP reopens the log file, and reads the log\n"
+            "level again. SIGUSR1 logs the node's status.\n"
             "Exit: 0 stopped as asked, 1 failed while running, 2 invalid configuration, 3 data\n"
             "not usable, 4 cannot listen on an address.",
     .takes_settings = true,

@@ -130,10 +130,12 @@ const struct cli_command config_command = {
     .name = "config",
     .arguments = "get [KEY] | set KEY VALUE ... | unset KEY ...",
     .summary = "shows and changes the settings that all nodes share",
-    .help = "KEY is SECTION.KEY, such as files.max_size. The VALUE - is read from standard input,\n"
-            "as the secrets node.hooks and accounts.oidc_secret must be. Set values that need\n"
-            "each other in one command. A node's own file and options override shared values.\n"
-            "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached, 5 result unknown.",
+    .help =
+        "KEY is SECTION.KEY, such as files.max_size. If VALUE is `-`, it is read from standard\n"
+        "input. The secrets node.hooks and accounts.oidc_secret must be given that way.\n\n"
+        "Set values that depend on each other in one command. A node's own file and options\n"
+        "override shared values.\n"
+        "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached, 5 result unknown.",
     COMMAND_OPTIONS(config_options),
     .words_max = 1 + 2 * CONFIG_SETTINGS_MAX,
     .run = run_config};

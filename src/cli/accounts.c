@@ -27,7 +27,7 @@ static const struct option_spec accounts_options[] = {
      .most = INVITATION_USES_MAX},
     {.name = "expires",
      .argument = "TIME",
-     .help = "With invite: valid for 30m, 12h or 7d. Default: 7d.",
+     .help = "With invite: how long the link is valid, 1s to 90d. Default: 7d.",
      .type = VALUE_TIME,
      .units = DURATION_S | DURATION_M | DURATION_H | DURATION_D,
      .least = 1000,
@@ -36,7 +36,7 @@ static const struct option_spec accounts_options[] = {
     {.name = "imported", .help = "With invite: a link for each imported person, valid for 14d."},
     {.name = "replace", .help = "With --imported: also replace unused links."},
     {.name = "factor", .help = "With reset: also remove the second factor."},
-    {.name = "yes", .help = "With require: do not ask for confirmation."},
+    {.name = "yes", .help = "With `require`: do not ask for confirmation."},
     {.name = "name", .argument = "NAME", .help = "With add: the display name."},
     {.name = "password-stdin", .help = "With add: read the password from standard input."}};
 

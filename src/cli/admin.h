@@ -16,12 +16,13 @@
     {.name = "secret-file", .argument = "FILE",                     \
      .help = "The cluster's secret, if not /etc/livetea/secret."},  \
     {.name = "config", .letter = 'c', .argument = "FILE",           \
-     .help = "A node's settings, which may name that file."}
+     .help = "A node's settings file, to find the secret by node.secret_file."}
 /* The first options of each of these commands. */
 #define ADMIN_OPTION_ROWS \
     NODE_OPTION_ROW,      \
     SECRET_OPTION_ROWS,   \
-    {.name = "old-token", .help = "Send the token that nodes of 0.1.0 need. It can be intercepted."}
+    {.name = "old-token", \
+     .help = "For nodes of release 0.1.0: send a token, which an eavesdropper could reuse."}
 #define ADMIN_OPTION_NAMES "node secret-file config old-token"
 /* A time of at least a second, such as "30s", "2m" or "30". */
 #define TIME_OPTION_ROW(option, most_ms, words)                                \

@@ -18,7 +18,7 @@ static const struct option_spec bots_options[] = {
     ADMIN_OPTION_ROWS,
     OUTPUT_OPTION_ROW("table|json", "Format of the list. Default: table on a terminal, else JSON."),
     {.name = "read",
-     .help = "With add: the token may also read with accounts or a proxy's login."}};
+     .help = "With add: the bot may also read messages in a chat that requires signing in."}};
 
 static const struct table_column columns[] = {
     {"NAME", "name", .width_min = 8}, {"CREATED", .key = "created_at"}, {0}};

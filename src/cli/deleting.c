@@ -114,16 +114,16 @@ static int run_purge(const struct args *args)
     return proposal_run(args, &(struct proposal){"senders", args->words[0], "purge", .done = done});
 }
 
-#define SHARED_HELP                                                                            \
-    "It says how many messages would go, and asks first. Deleted messages cannot be brought\n" \
-    "back. Earlier backups keep them.\n"                                                       \
+#define SHARED_HELP                                                                          \
+    "The command says how many messages it would delete, and asks first. Deleted messages\n" \
+    "cannot be brought back. Earlier backups keep them.\n"                                   \
     "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached, 5 result unknown."
 
 const struct cli_command retention_command = {
     .name = "retention",
     .arguments = "[TIME] [--room ROOM] [--yes]",
     .summary = "shows or sets how long messages are kept",
-    .help = "TIME is like 90d, 12h or 30s, or is 'forever'. A room's own time counts instead of\n"
+    .help = "TIME is like 90d, 12h or 30s, or is 'forever'. A room's own time overrides\n"
             "the chat's, until it is set to 'default'.\n" SHARED_HELP,
     COMMAND_OPTIONS(retention_options),
     .words_max = 1,

@@ -20,9 +20,9 @@ const struct cli_command finish_upgrade_command = {
     .arguments = "",
     .summary = "lets the cluster use the newest data format; older releases cannot read it",
     .help =
-        "Possible once every member runs a release that can read it; `livetea status` says when.\n"
+        "Every member must be able to read that format. `livetea status` says when all can.\n"
         "Until you run this, every node can go back to the previous release. Afterwards none can.\n"
-        "Exit: 0 it is in use, 1 refused, 2 bad option, 4 no node could be reached,\n"
+        "Exit: 0 the format is in use, 1 refused, 2 bad option, 4 no node could be reached,\n"
         "5 result unknown.",
     COMMAND_OPTIONS(finish_options),
     .run = run_finish_upgrade};

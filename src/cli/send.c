@@ -12,9 +12,10 @@
     "Exit: 0 done, 1 refused, 2 invalid option, 4 no node could be reached,\n" \
     "5 result unknown (try again with the same --id)."
 
-#define AS_ROW                                                                                   \
-    {                                                                                            \
-        .name = "as", .argument = "NAME", .help = "The sender, without a token. Default: $USER." \
+#define AS_ROW                                                    \
+    {                                                             \
+        .name = "as", .argument = "NAME",                         \
+        .help = "Your name, if you use no token. Default: $USER." \
     }
 
 /* "/api/rooms/ROOM/messages/NUMBER" */
@@ -221,8 +222,9 @@ const struct cli_command remove_command = {
     .arguments = "ROOM NUMBER [--token-file FILE | --reaction EMOJI]",
     .summary = "removes a message and its text",
     .help = "With a bot's or a person's token, it removes their message. Without one, it needs\n"
-            "the cluster's secret and removes any message. NUMBER may then also be that of a\n"
-            "description: see GET /api/events?kinds=room_described.\n" EXIT_WORDS,
+            "the cluster's secret and removes any message. With the secret, it also removes\n"
+            "a room's description, whose NUMBER is in GET "
+            "/api/events?kinds=room_described.\n" EXIT_WORDS,
     COMMAND_OPTIONS(remove_options),
     .words_max = 2,
     .without_words = "the room is missing",

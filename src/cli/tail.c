@@ -23,7 +23,7 @@ static const struct option_spec tail_options[] = {
      .most = API_MESSAGES_MAX},
     {.name = "all", .help = "All messages, from the first."},
     OUTPUT_OPTION_ROW("text|json", "Text, or JSON with one object per line. Default: text."),
-    {.name = "changes", .help = "Print numbers and marks, and with -f also edits and removals."},
+    {.name = "changes", .help = "Print message numbers, and with -f also edits and removals."},
     {.name = "thread",
      .argument = "N",
      .help = "Only the thread of message N.",
@@ -314,7 +314,8 @@ const struct cli_command tail_command = {
     .name = "tail",
     .arguments = "ROOM [-f] [--lines N] [--all] [-o text|json] [--changes] [--thread N]",
     .summary = "prints a room's messages, and with -f also new ones",
-    .help = "-f --changes needs the right to read the history, which a node's own machine has.\n"
+    .help = "With both -f and --changes, it reads the private /api/events: run it on a node's "
+            "machine.\n"
             "Exit: 0 done, 1 refused, 4 no node could be reached.",
     COMMAND_OPTIONS(tail_options),
     .words_max = 1,

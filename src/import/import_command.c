@@ -20,23 +20,23 @@ static const struct option_spec import_options[] = {
      .argument = "NAME",
      .help = "The node's name. Default: LIVETEA_NODE_NAME, else the host's."},
     {.name = "incomplete",
-     .help = "Import the complete lines of a file that was cut off. slack: skip damaged days and "
-             "files, folders with garbled names, and rooms of 0.3.0 that no export has."},
-    DATA_FILES_ROW(" Default: FILE.files, else files beside FILE. slack: the folder that 'livetea "
-                   "fetch slack' has filled."),
+     .help = "Import the complete lines of a file that was cut off. With slack: skip damaged days "
+             "and files, garbled folders, and rooms that 0.3.0 imported but no export has."},
+    DATA_FILES_ROW(" Default: FILE.files, else `files` beside FILE. With slack: the folder "
+                   "that 'livetea fetch slack' has filled."),
     {.name = "without-files", .help = "Go on without the files that are missing or damaged."},
     DATA_FILES_DIR_ROW,
     {.name = "dry-run",
-     .help = "slack: only write " REPORT_NAME " and " PEOPLE_NAME ", into this folder."},
+     .help = "With slack: only write " REPORT_NAME " and " PEOPLE_NAME ", in the current folder."},
     {.name = "people",
      .argument = "FILE",
-     .help = "slack: logins and roles, as in the " PEOPLE_NAME " of a dry run."},
+     .help = "With slack: logins and roles, as in the " PEOPLE_NAME " of a dry run."},
     {.name = "backup",
      .argument = "FILE",
-     .help = "slack: the backup of a chat in use. The new directory has that chat, too."},
+     .help = "With slack: the backup of a chat in use, to merge with the exports."},
     {.name = "backup-files",
      .argument = "DIR",
-     .help = "slack: the folder with the backup's files. Default: as for restore."}};
+     .help = "With slack: the folder with the backup's files. Default: as for restore."}};
 
 /* ---- the steps ---- */
 

@@ -12,7 +12,7 @@
 #define DATA_FILES_DIR_ROW                                                            \
     {.name = "files-dir",                                                             \
      .argument = "DIR",                                                               \
-     .help = "The node's files.dir. Default: as in its settings, else files in its directory."}
+     .help = "The node's uploads. Default: files.dir, else `files` in the data directory."}
 #define DATA_FILES_ROW(default_words) \
     {.name = "files", .argument = "DIR", .help = "The folder with a backup's files." default_words}
 /* clang-format on */

@@ -358,10 +358,11 @@ const struct cli_command recover_command = {
     .summary = "starts a new cluster with the files of one node",
     .help =
         "The last resort, when the majority of a cluster is lost for good. Choose the survivor\n"
-        "with the most events; livetea verify shows their number. Explains what is there and\n"
-        "what may be lost, and asks before it changes anything. Never start the other members\n"
-        "again with their old data: empty their directories, and add them as new ones.\n"
-        "Lists the uploaded files that the survivor lacks; --files takes them from a backup.\n"
+        "with the most events; `livetea verify` shows their number.\n\n"
+        "The command explains what may be lost, and asks before it changes anything. It lists\n"
+        "the uploaded files that the survivor lacks; --files takes them from a backup.\n\n"
+        "Never start the other members again with their old data. Empty their directories, and\n"
+        "add them as new members.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the history cannot be used.",
     COMMAND_OPTIONS(recover_options),
     .run = run_recover};

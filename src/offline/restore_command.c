@@ -12,7 +12,7 @@ static const struct option_spec restore_options[] = {
     {.name = "node-name",
      .argument = "NAME",
      .help = "The node's name. Default: as in the backup."},
-    DATA_FILES_ROW(" Default: FILE.files, else files beside FILE."),
+    DATA_FILES_ROW(" Default: FILE.files, else `files` beside FILE."),
     {.name = "without-files", .help = "Go on without the files that are missing or damaged."},
     DATA_FILES_DIR_ROW};
 

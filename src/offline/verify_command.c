@@ -464,11 +464,10 @@ const struct cli_command verify_command = {
     .name = "verify",
     .arguments = "[--data-dir DIR] [--rebuild] [--backup FILE] [--files DIR] [--without-files]",
     .summary = "checks all files of a stopped node",
-    .help =
-        "Checks all events, the tables that follow from them, and the raft log with its metadata\n"
-        "and snapshot. Reports the first error in each, and what to do. --rebuild makes the\n"
-        "tables again if the events are sound. Checks each uploaded file against its digest.\n"
-        "Exit: 0 all is well, 1 cannot read the files, or the node runs, 2 invalid option,\n"
-        "3 damaged.",
+    .help = "Checks all events, the tables derived from them, and the raft log with its metadata\n"
+            "and snapshot. Reports the first error in each, and what to do. --rebuild makes the\n"
+            "tables again if the events are sound. Checks each uploaded file against its digest.\n"
+            "Exit: 0 all is well, 1 cannot read the files, or the node runs, 2 invalid option,\n"
+            "3 damaged.",
     COMMAND_OPTIONS(verify_options),
     .run = run_verify};
