@@ -7,7 +7,9 @@
 #include "node/loop.h"
 #include "store/wipe.h"
 
-enum { WIPE_EVERY_MS = 50 }; /* between two steps, so that they do not slow down appends */
+/* The wipe shares the disk with raft's log. So its steps take one part in WIPE_PARTS of the time,
+ * within these limits from the start of one step to the next. docs/security.md depends on them. */
+enum { WIPE_PARTS = 5, WIPE_EVERY_MIN_MS = 15, WIPE_EVERY_MAX_MS = 50 };
 
 enum { PATROL_EVERY_MS = 1000 };
 
@@ -49,7 +51,7 @@ static void on_wipe(uv_timer_t *timer);
 static void plan_wipe(struct store_thread *store)
 {
     if (!wipe_is_needed(store->store) || uv_is_active((uv_handle_t *)&store->wipe_timer)) return;
-    uv_timer_start(&store->wipe_timer, on_wipe, wipe_after_ms(), WIPE_EVERY_MS);
+    uv_timer_start(&store->wipe_timer, on_wipe, wipe_after_ms(), WIPE_EVERY_MAX_MS);
 }
 
 static void on_wipe(uv_timer_t *timer)
@@ -57,7 +59,12 @@ static void on_wipe(uv_timer_t *timer)
     struct store_thread *store = timer->data;
     struct errmsg errmsg = {{0}};
     if (store->is_damaged) return;
+    uint64_t before_ns = clock_ns();
     int rv = wipe_step(&store->wipe, store->store, &errmsg);
+    uint64_t next_ms = WIPE_PARTS * (clock_ns() - before_ns) / 1000000;
+    if (next_ms < WIPE_EVERY_MIN_MS) next_ms = WIPE_EVERY_MIN_MS;
+    if (rv == ERR_BUSY && next_ms < WIPE_EVERY_MAX_MS)
+        uv_timer_start(timer, on_wipe, next_ms, WIPE_EVERY_MAX_MS);
     store->is_damaged = rv == ERR_DATA;
     if (rv == ERR_BUSY || rv == ERR_FULL || rv == ERR_UNREADABLE || rv == ERR_DATA) return;
     if (rv != 0) fatal(1, "event store failed", errmsg.text);

@@ -11,7 +11,8 @@
 
 enum {
     PAGE_HEAD = 16,
-    PAGES_AT_ONCE = 256,
+    PAGES_PER_READ = 8, /* a step finishes the pages that it has read */
+    PAGES_AT_ONCE = 32 * PAGES_PER_READ,
     WRITES_AT_ONCE = 72, /* pages; a longer sync would hold up that of raft's log */
     ROWS_AT_ONCE = 16 * 1024,
     CUT_READS_AT_ONCE = 5000,       /* events that one step looks at */
@@ -387,20 +388,21 @@ static int clear_pages(struct wipe *wipe, const struct event_store *store, struc
     int rv = find_span(wipe, store, &span);
     if (rv == 0) rv = mdb_env_info(store->env, &info);
     if (rv != 0) return rv;
-    size_t size = PAGES_AT_ONCE * file->page_size;
+    size_t size = PAGES_PER_READ * file->page_size;
     char *bytes = mem_new(size);
-    ssize_t got = pread(file->fd, bytes, size, (off_t)(wipe->page * file->page_size));
-    size_t pages = got < 0 ? 0 : (size_t)got / file->page_size;
-    if (got < 0) rv = errno;
-    size_t i = 0;
-    for (; rv == 0 && i < pages && file->writes < WRITES_AT_ONCE; i++) {
-        bool is_free = span.is_free[i] || wipe->page + i > info.me_last_pgno;
-        rv = clear_page(file, wipe->page + i, bytes + i * file->page_size, is_free);
+    while (rv == 0 && wipe->page < span.first + PAGES_AT_ONCE && file->writes < WRITES_AT_ONCE) {
+        ssize_t got = pread(file->fd, bytes, size, (off_t)(wipe->page * file->page_size));
+        size_t pages = got < 0 ? 0 : (size_t)got / file->page_size;
+        if (got < 0) rv = errno;
+        for (size_t i = 0; rv == 0 && i < pages; i++) {
+            bool is_free = span.is_free[wipe->page - span.first] || wipe->page > info.me_last_pgno;
+            rv = clear_page(file, wipe->page, bytes + i * file->page_size, is_free);
+            if (rv == 0) wipe->page++;
+        }
+        if (rv == 0 && pages < PAGES_PER_READ) rv = MDB_NOTFOUND;
     }
     mem_free(bytes);
-    if (rv != 0) return rv;
-    wipe->page += i;
-    return i == pages && pages < PAGES_AT_ONCE ? MDB_NOTFOUND : 0;
+    return rv;
 }
 
 /* ---- the steps ---- */

@@ -312,6 +312,33 @@ static void a_removed_text_leaves_the_lists_of_free_pages(void **state)
     check_store_and_file(fixture);
 }
 
+static size_t bytes_read(void)
+{
+    size_t count = 0;
+    FILE *file = fopen("/proc/self/io", "r");
+    assert_non_null(file);
+    assert_int_equal(fscanf(file, "rchar: %zu", &count), 1);
+    fclose(file);
+    return count;
+}
+
+/* Nearly every page must be overwritten, so each step ends at its limit of writes. */
+static void each_page_is_read_once(void **state)
+{
+    struct fixture *fixture = *state;
+    say_long_secrets(fixture, 600);
+    append_rest(fixture, 600);
+    for (uint64_t number = 1; number <= 600; number++)
+        removes(fixture, number);
+    append_rest(fixture, 600);
+    size_t before = bytes_read(), steps = wipe_all(fixture), count = bytes_read() - before;
+    struct buf file = read_file(fixture);
+    assert_in_range(count, file.len * 9 / 10, file.len);
+    assert_true(steps > file.len / (512 * 1024));
+    buf_close(&file);
+    assert_int_equal(count_in_file(fixture, secret), 0);
+}
+
 /* Release 0.2.0 missed some texts, and then wrote only this mark. */
 static void a_wipe_of_an_older_release_is_repeated(void **state)
 {
@@ -535,6 +562,7 @@ int main(void)
         STORE_TEST(a_second_removal_starts_again),
         STORE_TEST(a_removed_text_leaves_the_pages_of_an_unfinished_commit),
         STORE_TEST(a_removed_text_leaves_the_lists_of_free_pages),
+        STORE_TEST(each_page_is_read_once),
         STORE_TEST(a_wipe_of_an_older_release_is_repeated),
         STORE_TEST(an_erased_edit_removes_its_message),
         STORE_TEST(no_history_leaves_a_removed_text),
