@@ -310,7 +310,7 @@ static void on_events(void *owner, int status)
     mem_free(request);
 }
 
-/* A bot also waits for the read model of its rooms. After a start, that needs the whole history. */
+/* A bot also waits for the read model of its rooms. */
 static void await_bot_rooms(void *owner)
 {
     struct request_context *ctx = owner;

@@ -237,7 +237,7 @@ static void take_public_members(const struct bot_rooms *rooms, struct room *room
 static void take_name(struct bot_rooms *rooms, struct room *room, const struct event *event)
 {
     if (room->renamed == NEVER) room->renamed = event->number;
-    add_name(rooms, room, event->body, event->number);
+    if (!room_is_private(event->body)) add_name(rooms, room, event->body, event->number);
     const struct name *name = find_name(rooms, event->body);
     room->current = name != NULL && name->room == room ? name : NULL;
 }
@@ -428,7 +428,13 @@ void bot_rooms_apply(struct bot_rooms *rooms, const struct event *event)
 {
     pthread_mutex_lock(&rooms->mutex);
     take_event(rooms, event);
-    rooms->number = event->number;
+    pthread_mutex_unlock(&rooms->mutex);
+}
+
+void bot_rooms_set_number(struct bot_rooms *rooms, uint64_t number)
+{
+    pthread_mutex_lock(&rooms->mutex);
+    rooms->number = number;
     pthread_mutex_unlock(&rooms->mutex);
 }
 

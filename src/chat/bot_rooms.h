@@ -38,7 +38,7 @@ struct bot_query {
      * the public room would pass as proof that the name has always led there. So the room needs a
      * room_renamed before the message: messages after one prove nothing, also to release 0.4.0. */
     bool needs_renaming;
-    uint64_t number; /* of the last event that was applied */
+    uint64_t number; /* as from bot_rooms_number */
 };
 
 struct bot_rooms;
@@ -47,9 +47,10 @@ struct bot_rooms *bot_rooms_new(void);
 void bot_rooms_free(struct bot_rooms *rooms);
 
 /* Takes each event once, in order. A message needs only its kind, number, room, sender_id, about
- * and thread. */
+ * and thread. A start skips the events that projections/milestones.c does not list. */
 void bot_rooms_apply(struct bot_rooms *rooms, const struct event *event);
-/* The number of the last event that was applied. */
+/* The model is complete up to the event with this number. */
+void bot_rooms_set_number(struct bot_rooms *rooms, uint64_t number);
 uint64_t bot_rooms_number(struct bot_rooms *rooms);
 /* Can the event change the choice for a name that a bot has written to? */
 bool bot_rooms_may_change(const struct event *event);
