@@ -1,6 +1,7 @@
 // The benchmarks of docs/performance.md, by name.
 import fs from 'node:fs';
 import { pause } from '../lib/wait.mjs';
+import { firstHook } from './first_hook.mjs';
 import { backfill, heal, restart } from './history.mjs';
 import { across, alone, coresOf, faultsOf, limitProgram, loadProgram, measure, median, nodesOf, pidsOf, setting, withNodes } from './nodes.mjs';
 import { api, ofLevels, peers, rates } from './peers.mjs';
@@ -9,18 +10,21 @@ import { retention } from './retention.mjs';
 import { search } from './search.mjs';
 import { sidebars } from './sidebars.mjs';
 import { slack } from './slack.mjs';
+import { wipe } from './wipe.mjs';
 
 const faultsOfRamp = run => (run.deliveries_per_s === undefined ? ['no rate was reached'] : faultsOf(run, 'at the highest rate'));
 
 /* Deliveries per second of frames of this size, with 1, 4 and 16 frames per write. */
 const fanoutLimit = (sockets, bytes) => measure(limitProgram, ['fanout', String(sockets), String(bytes), '0.7']);
 
+/* Without `ramp`, it measures only the saturated rate. */
 async function fanout(browsers, ramp) {
-  const run = await alone(['fanout', '--browsers', String(browsers), '--ramp', String(ramp), '--saturate',
+  const run = await alone(['fanout', '--browsers', String(browsers), ...(ramp ? ['--ramp', String(ramp)] : []), '--saturate',
     '--seconds', '1.5', '--warm', '0.3']);
-  const limit = await fanoutLimit(browsers, Math.round(run.wire_bytes || 250));
+  const limit = await fanoutLimit(browsers, Math.round(run.wire_bytes || run.saturated.wire_bytes));
   return {
-    raw: { run, limit }, cores: coresOf(run), faults: faultsOfRamp(run),
+    raw: { run, limit }, cores: coresOf(ramp ? run : run.saturated),
+    faults: ramp ? faultsOfRamp(run) : faultsOf(run.saturated, 'saturated'),
     values: { rate: run.deliveries_per_s, saturated: run.saturated.deliveries_per_s, bytes: run.wire_bytes },
     limits: { rate: limit.deliveries_per_s_4, saturated: limit.deliveries_per_s_16 } };
 }
@@ -70,7 +74,8 @@ const watched = { rooms: 200, members: 1000 };
 
 /* Each has the `figures` that `run` measures; `more` means that higher is better. `run` resolves to
  * their `values`, to `limits` (plain I/O of the same kind) and to `faults`. `id` is its older name.
- * `needs` says for each Debian package whether it is installed. `isExact` ones are not repeated. */
+ * `needs` says for each Debian package whether it is installed. `isExact` ones are not repeated.
+ * `isLeftOut` ones run only if they are named. */
 export const benches = {
   fanout: {
     id: 'F1', what: 'one room, 1,000 pages on one core',
@@ -80,9 +85,8 @@ export const benches = {
     run: () => fanout(1000, 150) },
   'fanout-5000': {
     id: 'F2', what: 'one room, 5,000 pages on one core',
-    figures: { rate: { says: 'deliveries/s with p99 below 100 ms', more: true },
-               saturated: { says: 'deliveries/s, as fast as possible', more: true } },
-    run: () => fanout(5000, 20) },
+    figures: { saturated: { says: 'deliveries/s, as fast as possible', more: true } },
+    run: () => fanout(5000) },
   'big-room': {
     id: 'F3', what: 'a message to 5,000 pages, 4 a second',
     figures: { p50: { says: 'p50, ms' }, p99: { says: 'p99, ms' } },
@@ -158,6 +162,8 @@ export const benches = {
     figures: { worst: { says: 'longest time without an accepted message, ms (20 = up to 20)' }, refused: { says: 'messages refused' } },
     run: () => failover(3, leader => leader.stop()) },
   restart,
+  'first-hook': firstHook,
+  wipe,
   backfill,
   heal,
   search,

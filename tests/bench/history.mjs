@@ -5,7 +5,7 @@ import { pause, until } from '../lib/wait.mjs';
 import { loadProgram, measure, nodesOf, pidsOf, setting, withNodes } from './nodes.mjs';
 
 /* Resolves to the time from exec until /readyz succeeds, and the memory of the process then. */
-async function startTime(node) {
+export async function startTime(node) {
   const from = performance.now();
   node.start();
   for (;;) {
@@ -18,6 +18,14 @@ async function startTime(node) {
   const text = fs.readFileSync(`/proc/${node.pid}/status`, 'utf8');
   const kibibytes = name => Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(text)[1]);
   return { seconds, rss: kibibytes('VmRSS') * 1024, anon: kibibytes('RssAnon') * 1024 };
+}
+
+/* A node is ready before it has built its projections for the first time. */
+export async function awaitProjections({ nodes: [node] }) {
+  await until('the projections are built', async () => {
+    const { chat } = await node.status();
+    return chat.projected >= chat.events;
+  }, 3_600_000, 500);
 }
 
 /* A follower is stopped and started again; the others go on. */

@@ -1,6 +1,6 @@
 // Messages through the API of Live Tea, and of Debian's etcd and NATS JetStream: three nodes of
 // each on one core, the generator on the other, and the same messages, sent to all nodes.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { until } from '../lib/wait.mjs';
 import { coresOf, faultsOf, isPinned, loadCore, loadProgram, measure, nodeCore, pidsOf, whole, withNodes } from './nodes.mjs';
 
 const levels = [1, 64, 1024];
-const places = ['/usr/bin', '/usr/sbin', '/usr/local/bin'];
+const places = [...process.env.PATH.split(':'), '/usr/sbin'];
 export const find = program => places.map(place => path.join(place, program)).find(file => fs.existsSync(file));
 
 /* Starts three servers with `argsOf(server, all)`, waits for `ready(all)`, and calls `use`. Always
@@ -88,8 +88,8 @@ export async function etcdLeader(all) {
   return all.find((_, i) => said[i].leader === said[i].header.member_id);
 }
 
-const runJetstream = connections => withServers(find('nats-server'),
-  ({ name, dir, client, cluster }, all) => ['--name', name, '--jetstream', '--store_dir', dir,
+const runJetstream = (connections, options = []) => withServers(find('nats-server'),
+  ({ name, dir, client, cluster }, all) => [...options, '--name', name, '--jetstream', '--store_dir', dir,
     '--addr', '127.0.0.1', '--port', String(client), '--cluster_name', 'bench',
     '--cluster', `nats://127.0.0.1:${cluster}`, '--routes', all.map(one => `nats://127.0.0.1:${one.cluster}`).join()],
   async all => {
@@ -102,6 +102,12 @@ const runJetstream = connections => withServers(find('nats-server'),
     const run = await load('nats', all.map(({ client }) => `nats://127.0.0.1:${client}`), all, connections);
     return { run, stored: (await jetstream(all[0].client, '$JS.API.STREAM.INFO.BENCH', {})).state.messages };
   });
+
+function runSyncingJetstream() {
+  const file = path.join(process.env.LIVETEA_TEST_DIR, 'nats.conf');
+  fs.writeFileSync(file, 'jetstream { sync_interval: always }\n');
+  return runJetstream(undefined, ['--config', file]).finally(() => fs.rmSync(file));
+}
 
 const runEtcd = () => withServers(find('etcd'), etcdArgs, isEtcdReady, async all => {
   const run = await load('etcd', all.map(({ client }) => loopback(client)), all);
@@ -130,10 +136,16 @@ export const rates = Object.fromEntries(levels.map(level => [`rate${level}`, { s
 
 const benchOf = (what, run, needs) => ({ what, figures: rates, needs, run: async () => ofLevels(await run()) });
 const nats = { 'nats-server': find('nats-server') };
+// `sync_interval` needs version 2.10, which Debian has from release 13 on.
+const canSync = nats['nats-server'] !== undefined &&
+  !/v2\.\d\./.test(execFileSync(nats['nats-server'], ['--version'], { encoding: 'utf8' }));
 
 export const api = benchOf('messages through the API, three nodes on one core', runLiveTea);
 export const peers = {
   etcd: benchOf('the same in etcd', runEtcd, { 'etcd-server': find('etcd') }),
   jetstream: benchOf('the same in NATS JetStream, which does not sync', () => runJetstream(), nats),
   'jetstream-3': benchOf('the same in JetStream, over 3 connections', () => runJetstream(3), nats),
+  'jetstream-sync': { isLeftOut: !canSync,
+    ...benchOf('the same in JetStream, with a sync for each write', runSyncingJetstream,
+      { 'nats-server/trixie': canSync }) },
 };

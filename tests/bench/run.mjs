@@ -47,19 +47,22 @@ function choose(words, otherwise) {
   return words.length > 0 ? [...new Set(words)] : otherwise;
 }
 
+const usualOf = some => Object.keys(some).filter(name => !some[name].isLeftOut);
+
 function checkPackages(names) {
   const missing = new Set(names.flatMap(name => Object.entries(allBenches[name].needs ?? {})).filter(([, isThere]) => !isThere).map(([name]) => name));
   if (missing.size > 0) refuse(`first run: apt-get install ${[...missing].join(' ')}\nStop the services that Debian starts: they take time from the measured nodes.`, 1);
 }
 
 const rounds = Number(process.env.LIVETEA_REPEATS ?? 3);
+const wipedEvents = countOf('events', 1_000_000);
 const faultsIn = runs => runs.flatMap(({ name, title, faults }) => faults.map(fault => `${[name, title].filter(Boolean).join(', ')}: ${fault}`));
 
 async function figures(words) {
   // All benchmarks together use a shorter history.
-  const names = choose(words, Object.keys(benches)), events = countOf('events', words.length === 0 ? 1_000_000 : 10_000_000);
+  const names = choose(words, usualOf(benches)), events = countOf('events', words.length === 0 ? 1_000_000 : 10_000_000);
   checkPackages(names);
-  const runs = await inTurns(names, [{}], { rounds, events });
+  const runs = await inTurns(names, [{}], { rounds, events, wipedEvents });
   const limited = new Set(runs.filter(({ name, cores }) => isPinned && cores?.generator > 0.97 && /^F[1-5]$/.test(benches[name].id)).map(run => run.name));
   const notes = [`${whole(setting.people)} people with accounts; a long history has ${whole(events)} messages; rounds: ${rounds}.`,
     ...[...limited].map(name => `${name}: the generator was at its limit, so the figure is a lower bound.`)];
@@ -69,7 +72,7 @@ async function figures(words) {
 async function compare(names, variants, pairs = rounds, events = 10_000_000) {
   checkPackages([...names, ...variants.map(({ instead }) => instead).filter(Boolean)]);
   const runs = await inTurns(names, variants, { rounds: countOf('pairs', pairs), events: countOf('events', events),
-    messages: countOf('messages', 1_000_000) });
+    wipedEvents, messages: countOf('messages', 1_000_000) });
   return { text: ratiosTable(runs, variants), faults: faultsIn(runs), runs };
 }
 
@@ -90,7 +93,7 @@ const commands = {
   },
   peers(words) {
     if (words.some(word => !Object.hasOwn(peers, word))) refuse(`the peers are ${Object.keys(peers).join(', ')}`);
-    return compare(['api'], [{ title: 'Live Tea' }, ...stores(words.length > 0 ? words : Object.keys(peers))]);
+    return compare(['api'], [{ title: 'Live Tea' }, ...stores(words.length > 0 ? words : usualOf(peers))]);
   },
   history: words => compare(choose(words, ['fanout', 'commit', 'cross']),
     [{ title: 'long history', change: { events: countOf('events', 10_000_000) } }, { title: 'none' }], 5),
