@@ -1,0 +1,180 @@
+// `scripts/bench page`: the processor time of Chromium's main thread for the most frequent things
+// that happen to a page, in turns with release 0.4.0.
+//
+// The reader has an account and 65 rooms, ten of them unread. The log ends each row with nearly 200
+// lines, above which the page would remove some. A figure is the mean of several events, with all
+// that follows them, such as frames and reports of what was read. Nothing polls the page meanwhile.
+import fs from 'node:fs';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { oldRelease, say, spread, table, top } from './nodes.mjs';
+
+// After nodes.mjs has chosen the build.
+const { Browser, Tab } = await import('../lib/browser.mjs');
+const { BusyTeam, untilPatched } = await import('../lib/busy_team.mjs');
+const { pause, until } = await import('../lib/wait.mjs');
+
+const ROOMS = 65;
+const UNREAD_ROOMS = 10;
+const LINES = 200;
+const REPLIES = 30;
+const EVENTS = 8; // of a row in each round
+const QUIET_MS = 80; // after an event, times the slowdown's root
+
+const wide = { viewport: { width: 1280, height: 800 } };
+const narrow = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
+const screens = {
+  desktop: { options: wide, slowdown: 1 },
+  phone: { options: narrow, slowdown: 4 },
+  thread: { options: wide, slowdown: 1, hasThread: true },
+};
+
+/* Runs in the page. */
+function appendByHand() {
+  const list = document.querySelector('#messages');
+  list.insertAdjacentHTML('beforeend', list.children[list.children.length - 12].outerHTML);
+  list.lastElementChild.dataset.byHand = '';
+}
+
+/* Runs in the page. Returns the number of lines. */
+function keepLines(count) {
+  const lines = document.querySelector('#messages').children;
+  for (const line of document.querySelectorAll('[data-by-hand]')) line.remove();
+  while (lines.length > count) lines[0].remove();
+  return lines.length;
+}
+
+/* Only `act` is measured. The node sends nothing for a row that `isLocal`. A row that `leaves` the
+ * room has only the 50 lines with which a room opens. */
+const rows = {
+  receive: { act: ({ team }) => team.post('lobby') },
+  limit: { isLocal: true, act: ({ page }) => page.evaluate(appendByHand) },
+  count: { act: ({ team }, i) => team.post(`room-${1 + (i % UNREAD_ROOMS)}`) },
+  key: { isLocal: true, act: ({ page }) => page.keyboard.press('a') },
+  send: {
+    prepare: ({ page }) => page.keyboard.insertText('A reply of about the usual length'),
+    act: ({ page, button }) =>
+      button ? page.touchscreen.tap(button.x + 9, button.y + 9) : page.keyboard.press('Enter'),
+  },
+  room: {
+    leaves: true,
+    act({ page }, i) {
+      const room = i % 2 ? '/lobby' : `/room-${ROOMS - 1}`;
+      const open = () => page.evaluate(to => window.liveSocket.js().patch(to), room);
+      return untilPatched(page, open, `#log[data-room="${room}"]`);
+    },
+  },
+};
+
+async function startTeam(program) {
+  const team = await BusyTeam.start({ rooms: ROOMS, lines: 100, program });
+  for (let i = 1; i <= UNREAD_ROOMS; i++) await team.post(`room-${i}`);
+  await team.fill(`room-${ROOMS - 1}`, 50);
+  team.thread = await team.post('lobby');
+  await team.fill('lobby', REPLIES, { thread: team.thread });
+  return team;
+}
+
+/* Not browser.tab(), whose observers would add to the page's work. */
+async function openReader(browser, team, { options, slowdown, hasThread }) {
+  const context = await browser.driven.newContext(options);
+  const page = await context.newPage();
+  const tab = new Tab(context, page);
+  await tab.signIn(team.cluster, team.node.url, 'Kari');
+  await tab.open(`${team.node.url}/lobby${hasThread ? `/thread/${team.thread}` : ''}`);
+  const session = await context.newCDPSession(page);
+  await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const button = options.hasTouch && (await page.locator('#send').boundingBox());
+  return { team, tab, page, session, slowdown, button };
+}
+
+async function fillLog({ team, page, tab }) {
+  const wanted = LINES - EVENTS;
+  const count = () => page.evaluate(keepLines, wanted);
+  await page.evaluate(() => document.querySelector('#log').scrollTo(0, 0));
+  await team.fill('lobby', wanted - (await count()));
+  await until('the log is full', async () => (await count()) === wanted, 60_000);
+  await tab.box.focus();
+  await page.keyboard.press('Shift'); // somebody is reading
+}
+
+async function usedMs({ session }) {
+  const { metrics } = await session.send('Performance.getMetrics');
+  const seconds = name => metrics.find(metric => metric.name === name).value;
+  return 1000 * seconds('TaskDuration');
+}
+
+/* Resolves to the mean time of an event. */
+async function measure(reader, { prepare, act, isLocal, leaves }) {
+  const slow = rate => reader.session.send('Emulation.setCPUThrottlingRate', { rate });
+  const settle = () => pause(QUIET_MS * Math.sqrt(reader.slowdown));
+  if (!leaves) await fillLog(reader);
+  await slow(reader.slowdown);
+  await settle();
+  let ms = -(await usedMs(reader));
+  for (let i = 0; i < EVENTS; i++) {
+    if (prepare) {
+      ms += await usedMs(reader);
+      await prepare(reader);
+      await settle();
+      ms -= await usedMs(reader);
+    }
+    const { received } = reader.tab;
+    const frames = received.length;
+    await act(reader, i);
+    if (!isLocal)
+      await until('the node has sent a frame', () => received.length > frames, 15_000, 5);
+    await settle();
+  }
+  ms += await usedMs(reader);
+  await slow(1);
+  return ms / EVENTS;
+}
+
+/* ---- the command ---- */
+
+const { values, positionals: words } = parseArgs({
+  allowPositionals: true,
+  strict: false,
+  options: { rounds: { type: 'string', default: '5' } },
+});
+const known = [...Object.keys(screens), ...Object.keys(rows)];
+const hasOnlyRounds = Object.keys(values).length === 1 && /^[1-9]\d?$/.test(values.rounds);
+if (!hasOnlyRounds || !words.every(word => known.includes(word))) {
+  say(`bench: page takes --rounds N, from 1 to 99, and these words: ${known.join(', ')}`);
+  process.exit(2);
+}
+function chosen(all, usual = Object.keys(all)) {
+  const named = Object.keys(all).filter(word => words.includes(word));
+  return named.length > 0 ? named : usual;
+}
+
+const browser = await Browser.start({ kind: 'chromium' });
+const results = [];
+for (const screen of chosen(screens, ['desktop', 'phone'])) {
+  const teams = await Promise.all([undefined, oldRelease()].map(startTeam));
+  const readers = await Promise.all(teams.map(team => openReader(browser, team, screens[screen])));
+  for (const row of chosen(rows)) {
+    say(`${screen}, ${row}`);
+    const times = [[], []];
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const i of round % 2 ? [1, 0] : [0, 1])
+        times[i].push(await measure(readers[i], rows[row]));
+    }
+    results.push({ screen, row, now: times[0], old: times[1] });
+  }
+  for (const { tab } of readers) await tab.context.close();
+  for (const { cluster } of teams) await cluster.down();
+}
+await browser.stop();
+
+const cellsOf = ({ screen, row, now, old }) => [
+  `${screen}, ${row}`,
+  ...[now, old, now.map((ms, i) => ms / old[i])].map(spread),
+];
+console.log(table([['ms: median (range)', 'now', '0.4.0', 'ratio'], ...results.map(cellsOf)]));
+fs.mkdirSync(path.join(top, 'results'), { recursive: true });
+fs.writeFileSync(
+  path.join(top, 'results', `${['bench-page', ...words].join('-')}.json`),
+  `${JSON.stringify({ at: new Date(), results }, null, 1)}\n`,
+);
