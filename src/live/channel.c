@@ -425,6 +425,9 @@ static int on_request(struct channel *channel, const struct request *request)
         on_event(channel, request);
     } else if (slice_is(request->event, "live_patch")) {
         return on_live_patch(channel, request);
+    } else if (slice_is(request->event, "cids_destroyed")) { /* a new tree has dropped them */
+        channel_reply(channel, request->join_ref, request->ref, request->topic, "ok",
+                      slice_of("{\"cids\":[]}"));
     } else {
         reply_ok(channel, request);
     }

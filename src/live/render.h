@@ -13,14 +13,14 @@
  * others. So a shared diff needs no page (page = NULL), and a private one needs no shared model.
  *
  * To find changes, each hole has a slot with a hash of its last text, in the reader's table or the
- * topic's; 0 = never written. The parts of a template are sent like this:
+ * topic's; 0 = never written. The pieces of a template are sent like this:
  *
  *   :for     has one slot: if anything in it has changed, all of it is sent; "" if it is empty
  *   :key     such a list also has a hash for each item: only new and changed items are sent, and
  *            the old places of those that have moved
  *   :if      sent whole when it appears, "" when it disappears; otherwise only the changes inside
  *   stream   has no slot: all items that its list has now are sent as inserts
- *   form     with phx-submit: a struct with "r":1 (docs/liveview.md)
+ *   :part    a struct with "r":1 (docs/liveview.md), like a form with phx-submit
  *
  * In a diff, the key and the brace of a struct are written only when the first changed hole inside
  * it is.
@@ -61,7 +61,7 @@ struct template
 struct fragment {
     const struct slice *statics; /* holes + 1 of them */
     unsigned holes;
-    struct slice json; /* the statics for a tree: "s":[..], followed by "r":1 for a form */
+    struct slice json; /* the statics for a tree: "s":[..], followed by "r":1 for a part */
 };
 
 struct render_rows; /* the hashes of the items in one reader's keyed lists */
@@ -98,6 +98,8 @@ struct render {
     size_t span_from;
     bool is_in_stream;
     unsigned depth, opened;
+    unsigned components_written; /* a bit for each component's number */
+    size_t components_end;       /* offset in `out` */
     uint64_t *slot;
     struct {                              /* the keyed list that is being written */
         struct render_rows *now, *before; /* `before` is NULL if the list is sent whole */
@@ -124,7 +126,7 @@ void render_rows_free(struct render_rows *rows);
 /* ---- called by compiled templates, in the order of the template ---- */
 
 void render_open(struct render *r, const struct fragment *root);
-/* Ends render_open, render_if or render_form. */
+/* Ends the root, an :if, a part or a component. */
 void render_close(struct render *r);
 
 /* Begins the next hole. If it returns false, skip the hole. `slot`: its index in the scope. */
@@ -132,7 +134,14 @@ bool render_hole(struct render *r, unsigned scope, unsigned slot);
 /* Call it after render_hole. If it returns true, render the inside and call render_close. */
 bool render_if(struct render *r, bool on, const struct fragment *fragment);
 /* Begins a hole without a slot. If it returns true, render the inside and call render_close. */
-bool render_form(struct render *r, unsigned scope, const struct fragment *fragment);
+bool render_part(struct render *r, unsigned scope, const struct fragment *fragment);
+/* Call it after render_open. If it returns true, call render_component, render the inside and call
+ * render_close for each component. Then call render_components_end. */
+bool render_components(struct render *r);
+void render_component(struct render *r, unsigned number, const struct fragment *fragment);
+void render_components_end(struct render *r);
+/* Like render_part, for the hole in which a component is shown. */
+bool render_component_hole(struct render *r, unsigned number, const struct fragment *fragment);
 /* Call it after render_hole. If it returns true, call render_item and render the holes for each of
  * the `count` items, then call render_list_end. */
 bool render_list(struct render *r, size_t count, const struct fragment *fragment);

@@ -16,8 +16,9 @@ enum {
     CODE_MAX = 1024 * 1024,
     PIECES_MAX = 4096,
     FRAGMENTS_MAX = 512,
-    ELEMENTS_MAX = 128, /* open at the same time */
-    BLOCKS_MAX = 10,    /* nested; less than RENDER_DEPTH_MAX in live/render.h */
+    ELEMENTS_MAX = 128,  /* open at the same time */
+    BLOCKS_MAX = 10,     /* nested; less than RENDER_DEPTH_MAX in live/render.h */
+    COMPONENTS_MAX = 16, /* each has a bit in struct render */
     ATTRIBUTES_MAX = 48,
     SOURCES_MAX = 16, /* a template and what it includes */
     EXPRESSION_MAX = 512,
@@ -54,7 +55,7 @@ struct attribute {
     struct place place, value_place;
 };
 
-enum block_kind { BLOCK_ROOT, BLOCK_IF, BLOCK_FORM, BLOCK_LIST, BLOCK_STREAM };
+enum block_kind { BLOCK_ROOT, BLOCK_IF, BLOCK_PART, BLOCK_LIST, BLOCK_STREAM };
 
 struct block {
     enum block_kind kind;
@@ -80,7 +81,9 @@ struct element {
 
 struct fragment {
     unsigned holes;
-    bool is_form;
+    bool is_part;
+    unsigned component;          /* its number, from 1; 0 = the fragment is no component */
+    size_t code_start, code_end; /* of a component: the code for its inside, in `code` */
 };
 
 struct compiler {
@@ -92,7 +95,7 @@ struct compiler {
     } pieces[PIECES_MAX];
     size_t pieces_count, piece_start;
     struct fragment fragments[FRAGMENTS_MAX];
-    unsigned fragments_count;
+    unsigned fragments_count, components_count;
     struct source sources[SOURCES_MAX];
     unsigned sources_count;
     struct source *source; /* the one being read */

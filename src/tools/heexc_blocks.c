@@ -51,8 +51,9 @@ void pop_block(void)
     struct block *done = block();
     c.fragments[done->fragment].holes = done->holes;
     c.blocks_count--;
-    if (done->kind == BLOCK_IF || done->kind == BLOCK_FORM) {
+    if (done->kind == BLOCK_IF || done->kind == BLOCK_PART) {
         add_code("    render_close(r);\n    }\n");
+        c.fragments[done->fragment].code_end = c.code_len;
     } else if (done->kind == BLOCK_LIST) {
         add_code("    }\n    render_list_end(r);\n    }\n");
     } else if (done->kind == BLOCK_STREAM) {

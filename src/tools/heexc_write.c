@@ -52,15 +52,15 @@ static void write_fragments(FILE *out)
             fputs("\\\"", out);
             comma = ",";
         }
-        fprintf(out, "]%s\")},\n", c.fragments[f].is_form ? ",\\\"r\\\":1" : "");
+        fprintf(out, "]%s\")},\n", c.fragments[f].is_part ? ",\\\"r\\\":1" : "");
     }
     fputs("};\n", out);
 }
 
-/* Writes the function. Replaces each \1 by a #line that points to the output's next line. */
-static void write_code(FILE *out, const char *path, unsigned line)
+/* Writes a range of the code. Replaces each \1 by a #line that points to the output's next line. */
+static void write_code(FILE *out, const char *path, unsigned line, size_t start, size_t end)
 {
-    for (size_t i = 0; i < c.code_len; i++) {
+    for (size_t i = start; i < end; i++) {
         if (c.code[i] == '\1') {
             line++;
             fprintf(out, "#line %u \"%s\"\n", line + 1, path);
@@ -79,6 +79,20 @@ static unsigned count_lines(FILE *out)
         lines += byte == '\n';
     fseek(out, 0, SEEK_END);
     return lines;
+}
+
+/* JSON has the components before the root's holes, so their code is written a second time. */
+static void write_components(FILE *out, const char *path)
+{
+    fputs("    if (render_components(r)) {\n", out);
+    for (unsigned f = 0; f < c.fragments_count; f++) {
+        const struct fragment *one = &c.fragments[f];
+        if (one->component == 0) continue;
+        fprintf(out, "    { render_component(r, %u, &%s_fragments[%u]);\n", one->component, c.name,
+                f);
+        write_code(out, path, count_lines(out), one->code_start, one->code_end);
+    }
+    fputs("    render_components_end(r);\n    }\n", out);
 }
 
 void write_header(FILE *out, const char *path)
@@ -108,7 +122,8 @@ void write_header(FILE *out, const char *path)
             fprintf(out, "    (void)%s_at;\n", models[scope]);
     }
     fprintf(out, "    render_open(r, &%s_fragments[0]);\n", c.name);
-    write_code(out, path, count_lines(out));
+    if (c.components_count > 0) write_components(out, path);
+    write_code(out, path, count_lines(out), 0, c.code_len);
     fputs("    render_close(r);\n}\n", out);
 }
 

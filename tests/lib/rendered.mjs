@@ -31,10 +31,20 @@ export class Rendered {
     if (rest.s !== undefined) this.replace(rest);
     else if (this.tree === null) this.problems.push('a diff came before any tree');
     else {
+      this.#checkPlaces(rest);
       this.#into(this.tree, rest, '');
       this.check(this.tree, 'root');
     }
     return this.operations;
+  }
+
+  /* The client skips the parts that a diff does not name, and so the components in them. */
+  #checkPlaces({ c = {}, ...others }) {
+    const numbers = node => (isObject(node) && !node.k ? Object.values(node).flatMap(numbers) : node);
+    if (Object.keys(others).length === 0) return;
+    for (const number of Object.keys(c)) {
+      if (!numbers(others).includes(+number)) this.problems.push(`component ${number} is skipped`);
+    }
   }
 
   replace(tree) {
@@ -66,7 +76,7 @@ export class Rendered {
       return node;
     }
     for (const key of Object.keys(node)) {
-      if (/^\d+$/.test(key)) node[key] = this.#whole(node[key], `${path}.${key}`, unseen);
+      if (/^(\d+|c)$/.test(key)) node[key] = this.#whole(node[key], `${path}.${key}`, unseen);
     }
     return node;
   }
@@ -161,6 +171,7 @@ export class Rendered {
   /* Checks the whole tree: each node has one more static than dynamics, and nothing is null. */
   check(node, path) {
     if (typeof node === 'string') return;
+    if (typeof node === 'number') return this.check(this.tree.c?.[node], `c.${node}`);
     const wrong = text => this.problems.push(`${path}: ${text}`);
     if (!isObject(node)) return wrong(`${JSON.stringify(node)} is not a node`);
     if (!Array.isArray(node.s) || node.s.length === 0) return wrong('no statics');
@@ -178,6 +189,7 @@ export class Rendered {
 
   html(node = this.tree, withStreams = true) {
     if (typeof node === 'string') return node;
+    if (typeof node === 'number') return this.html(this.tree.c?.[node] ?? '', withStreams);
     if (!isObject(node) || !Array.isArray(node.s)) return '';
     if (typeof node.stream === 'string') {
       return withStreams ? this.streams.get(node.stream).map(item => item.html).join('') : '';

@@ -270,6 +270,19 @@ static void a_block_and_its_content_are_private_or_shared(void **state)
                 "render_value(r, page->a[i0].z[i1].w)");
 }
 
+static void parts_and_components_need_ids_and_fixed_places(void **state)
+{
+    (void)state;
+    expect_made("<p :part id=\"a\"><b :component id=\"b\">{@x}{@shared.y}</b></p>",
+                "render_component(r, 1, ");
+    expect_error("<p :part></p>", "page.heex:1:1: error: a :part needs an id");
+    expect_error("<p :part :for={a <- @b} id={a}></p>", "page.heex:1:1: error: a :part cannot");
+    expect_error("<p :component></p>", "page.heex:1:1: error: a :component needs an id");
+    expect_error("<p :if={@a}><b :component id=\"b\"/></p>", "page.heex:1:13: error: a :component");
+    expect_error("<p :component id=\"a\"><b :component id=\"b\"/></p>",
+                 "page.heex:1:22: error: a :component");
+}
+
 static void a_stream_is_alone_in_its_container(void **state)
 {
 #define CONTAINER "<div id=\"s\" phx-update=\"stream\">"
@@ -353,6 +366,7 @@ int main(void)
         cmocka_unit_test(there_are_no_expressions),
         cmocka_unit_test(specials_have_their_form),
         cmocka_unit_test(a_block_and_its_content_are_private_or_shared),
+        cmocka_unit_test(parts_and_components_need_ids_and_fixed_places),
         cmocka_unit_test(a_stream_is_alone_in_its_container),
         cmocka_unit_test(any_prefix_of_a_template_is_handled),
     };

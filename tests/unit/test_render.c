@@ -309,6 +309,24 @@ static void a_stream_sends_inserts_without_statics(void **state)
     fixture_close(&fixture);
 }
 
+static void a_diff_names_the_hole_of_a_component_only_with_other_changes(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    start(&fixture);
+    fixture.shared.open = false;
+    render_diff(&fixture, RENDER_SHARED, fixture.messages_count);
+    fixture.shared.name = slice_of("alone");
+    render_diff(&fixture, RENDER_SHARED, fixture.messages_count);
+    assert_true(slice_is(buf_slice(&fixture.out), "{\"c\":{\"2\":{\"0\":\"alone\"}}}"));
+    fixture.page.class = slice_of("both");
+    render_diff(&fixture, RENDER_PRIVATE, fixture.messages_count);
+    assert_true(slice_is(buf_slice(&fixture.out),
+                         "{\"c\":{\"1\":{\"0\":\"both\"}},"
+                         "\"0\":\" class=\\\"both\\\"\",\"10\":{\"0\":1}}"));
+    fixture_close(&fixture);
+}
+
 static void an_output_that_does_not_fit_is_noticed(void **state)
 {
     struct fixture fixture;
@@ -376,6 +394,7 @@ int main(void)
         cmocka_unit_test(only_what_changed_is_written),
         cmocka_unit_test(a_keyed_list_sends_single_items),
         cmocka_unit_test(a_stream_sends_inserts_without_statics),
+        cmocka_unit_test(a_diff_names_the_hole_of_a_component_only_with_other_changes),
         cmocka_unit_test(an_output_that_does_not_fit_is_noticed),
         cmocka_unit_test(the_largest_and_smallest_numbers_are_written),
     };
