@@ -99,7 +99,8 @@ export const hooks = {
   beforePatch: [],
   /** @type {((from: Element, to: Element) => void)[]} before an element is changed */
   beforeUpdate: [],
-  /** @type {(() => void)[]} after each change of the page */
+  /** After each change of the page. Nothing has changed outside `root`.
+   * @type {((root: ParentNode) => void)[]} */
   afterPatch: [],
   /** For functions that read positions, which makes the browser compute its layout. They run once
    * for each frame that it draws, not for each change. In the background a timer runs them.
@@ -132,8 +133,8 @@ export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
   dom: {
     onPatchStart: () => run(hooks.beforePatch),
     onBeforeElUpdated: (from, to) => { for (const hook of hooks.beforeUpdate) hook(from, to); },
-    onPatchEnd: () => {
-      run(hooks.afterPatch);
+    onPatchEnd: root => {
+      for (const hook of hooks.afterPatch) hook(root);
       if (!awaitsFrame) nextFrame(afterFrame);
       awaitsFrame = true;
     },

@@ -14,7 +14,7 @@ addStyle(style);
 /**
  * @typedef {object} World
  * @property {(event: string, payload: object) => Promise<any>} request
- * @property {(() => void)[]} afterPatch
+ * @property {((root: ParentNode) => void)[]} afterPatch
  */
 
 const { make } = Options;

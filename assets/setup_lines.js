@@ -15,7 +15,9 @@ const showMessages = () => {
   outbox.arrived(id => Number(Lines.sent(id)?.id.slice(2)));
 };
 hooks.start.push(showMessages, () => uploads.look());
-hooks.afterPatch.push(showMessages);
+/** A count or a typing mark changes neither lines nor boxes. @param {ParentNode} root */
+const mayHaveLines = root => !(root instanceof Element && root.matches("#count-rules, #hint"));
+hooks.afterPatch.push(root => mayHaveLines(root) && showMessages());
 hooks.afterFrame.push(() => messageBar.place());
 hooks.beforeUpdate.push((from, to) => {
   // A message that has the focus keeps it, and with it the place of somebody without a mouse.
@@ -25,13 +27,13 @@ hooks.beforeUpdate.push((from, to) => {
 
 // A line that is updated must not change its time and back, which a screen reader would announce.
 hooks.beforeUpdate.push((from, to) => { if (from.matches(Lines.ALL)) showTimes(to); });
-hooks.afterPatch.unshift(() => showTimes());
 
 // ---- links to messages ----
 
 const MESSAGE = /^\/[^/]+(\/thread)?\/\d{1,15}$/, origins = [location.origin, ...nodes];
-const messageLinks = () => /** @type {HTMLAnchorElement[]} */ (
-  [...document.querySelectorAll(`${Lines.LISTS} .body a[rel~=ugc]`)])
+/** @param {ParentNode} [root] */
+const messageLinks = (root = document) => /** @type {HTMLAnchorElement[]} */ (
+  [...root.querySelectorAll(`${Lines.LISTS} .body a[rel~=ugc]`)])
   .filter(({ origin, pathname }) => origins.includes(origin) && MESSAGE.test(pathname));
 
 /** @param {number[]} numbers @returns {Promise<any>} */
@@ -40,19 +42,48 @@ const requestQuotes = numbers => new Promise(resolve => {
   say.push("quotes", { numbers }).receive("ok", ({ quotes }) => resolve(quotes))
     .receive("error", () => resolve(undefined)).receive("timeout", () => resolve(undefined));
 });
-const redraw = () => run([...hooks.beforePatch, ...hooks.afterPatch, ...hooks.afterFrame]);
+function redraw() {
+  run(hooks.beforePatch);
+  for (const hook of hooks.afterPatch) hook(document);
+  run(hooks.afterFrame);
+}
 
 /** @type {import("./rare_quotes.js").Quotes | undefined} */
 let quotes;
 /** @type {Promise<void> | undefined} */
 let loading;
-// First, so that the log keeps the reader's place with the quotes in it.
-hooks.afterPatch.unshift(() => {
-  if (loading || !messageLinks().length) return quotes?.show();
+/** @param {ParentNode[]} changed */
+function showQuotes(changed) {
+  if (loading || !changed.some(one => messageLinks(one).length)) return quotes?.show();
   loading = rare("quotes").then((/** @type {typeof import("./rare_quotes.js")} */ { Quotes }) => {
     quotes = new Quotes({ links: messageLinks, request: requestQuotes, redraw });
     quotes.show();
   });
-});
+}
 hooks.joined.push(() => quotes?.recheck());
 say.on("removed", ({ number }) => quotes?.forget(number));
+
+// ---- lines that have changed ----
+
+/** @type {WeakSet<Element>} lines that the client has not touched since they were last visited */
+const visited = new WeakSet();
+hooks.beforeUpdate.push(from => visited.delete(from));
+
+/** The new and changed lines if only the list was patched, else all that was patched.
+ * @param {ParentNode} root */
+function changedIn(root) {
+  if (root !== document.getElementById("messages")) return [root];
+  const lines = [];
+  for (let line = root.firstElementChild; line; line = line.nextElementSibling) {
+    if (!visited.has(line)) lines.push(line);
+  }
+  for (const line of lines) visited.add(line);
+  return lines;
+}
+
+// First, so that the log keeps the reader's place with the quotes in it.
+hooks.afterPatch.unshift(root => {
+  const changed = changedIn(root);
+  if (mayHaveLines(root)) showQuotes(changed);
+  for (const one of changed) showTimes(one);
+});

@@ -41,10 +41,16 @@ const styles = {
 };
 
 /** @type {WeakMap<Element, string>} what each element had when it was last written */
-const written = new WeakMap();
+let written = new WeakMap();
+let writtenOn = new Date().toDateString();
 
 /** Call this after each change of the page. @param {ParentNode} [root] */
 export function showTimes(root = document) {
+  const today = new Date().toDateString();
+  if (today !== writtenOn) { // the client skips unchanged parts, whose times now need a day
+    [written, writtenOn] = [new WeakMap(), today];
+    showTimes();
+  }
   for (const time of root.querySelectorAll("time")) {
     const { dateTime, dataset, textContent } = time;
     if (written.get(time) === dateTime + textContent || time.matches(".edited")) continue;

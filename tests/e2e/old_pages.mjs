@@ -9,7 +9,7 @@ import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 
-for (const release of ['0.3.0', '0.2.0']) describe(`beside release ${release}`, () => {
+for (const release of ['0.4.0', '0.3.0', '0.2.0']) describe(`beside release ${release}`, () => {
   const old = programOf(release);
   const skip = old === null && noOldRelease;
 
@@ -70,6 +70,42 @@ for (const release of ['0.3.0', '0.2.0']) describe(`beside release ${release}`, 
     await tab.page.close();
   });
 
+  // Release 0.4.0 sends no parts and no components, and its frame has neither ids nor `data-panel`.
+  for (const [from, age] of release === '0.4.0' ? ['an old', 'a new'].entries() : []) {
+    const name = `${age} page keeps its place on the other release, and shows counts and panels`;
+    test(name, { ...limit, skip }, async () => {
+      const [node, next] = cluster.nodes.slice(from), room = `parts-${from}`;
+      const post = (to, text) => next.post(to, text, { sender: 'Ola' });
+      await Promise.all(Array.from({ length: 45 }, (_, i) => post(room, `line\n${i}`)));
+      const tab = await visit(node, room), { page } = tab;
+      const open = path => page.evaluate(to => window.liveSocket.js().patch(to), path);
+      const line = page.locator('#messages > li').nth(20);
+      await tab.mark();
+      await tab.say('before');
+      await line.evaluate(one => one.scrollIntoView({ block: 'center' }));
+      await page.locator('html.up').waitFor();
+      const { y } = await line.boundingBox();
+      await leave(tab, node);
+      assert.equal(await tab.server(), new URL(next.url).host);
+      await post(room, 'after');
+      await tab.sees('after');
+      assert.ok(Math.abs((await line.boundingBox()).y - y) < 2);
+      assert.ok(await tab.hasFocus());
+      await post(`${room}-other`, 'for @Kari');
+      await page.locator('.side .to-mentions .badge').waitFor();
+
+      await page.setViewportSize({ width: 390, height: 800 });
+      await open(`/${room}/pins`);
+      await page.locator('#log').waitFor({ state: 'hidden' });
+      await open('/-/mentions');
+      await page.locator('#mentions').waitFor();
+      await open(`/${room}`);
+      await tab.say('back again');
+      await tab.assertSamePage();
+      await page.close();
+    });
+  }
+
   // Release 0.2.0 has no search page.
   if (release === '0.3.0') test('the offer to reload keeps a search', { ...limit, skip }, async () => {
     const [one, two] = cluster.nodes;
@@ -85,7 +121,8 @@ for (const release of ['0.3.0', '0.2.0']) describe(`beside release ${release}`, 
     await tab.page.close();
   });
 
-  test('a page of the old release offers to reload on a new node, and keeps its room and draft', { ...limit, skip }, async () => {
+  // A build has the last release's version until the next release, and so makes no offer to it.
+  if (release !== '0.4.0') test('a page of the old release offers to reload on a new node, and keeps its room and draft', { ...limit, skip }, async () => {
     const [one] = cluster.nodes;
     const tab = await visit(one, 'outdated');
     const offer = tab.page.getByRole('button', { name: 'Reload' });

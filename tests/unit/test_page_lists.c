@@ -123,10 +123,10 @@ static void look(uint64_t number, bool is_away)
     inform(PAGE_LOOKED, (struct page_info){.number = number, .is_away = is_away});
 }
 
-/* Has a diff emptied the page's own rules, which are the fourth hole of the style? */
+/* Has a diff emptied the page's own rules, which are the third style? */
 static bool has_lost_new_line(void)
 {
-    return sent_has("\"3\":\"\"");
+    return sent_has("\"2\":{\"1\":\"\"}");
 }
 
 static void the_new_line_is_above_the_first_unread_message(void **state)
@@ -165,8 +165,8 @@ static void badges_alone_leave_the_rest_of_the_page(void **state)
     fake_host_read(&site.fake, slice_of("lobby"), 3);
     buf_reset(&sent);
     assert_true(badges_send(site.socket.channel.live));
-    assert_true(sent_has("\"diff\",{\"2\":{\"k\":{\"0\":{\"0\":\".r-"));
-    assert_true(sent_has("--n:\\\"1\\\"}\"},\"kc\":1}},\"t\":\"(1) #lobby\"}]"));
+    assert_true(sent_has("\"diff\",{\"c\":{\"1\":{\"1\":{\"k\":{\"0\":{\"0\":\".r-"));
+    assert_true(sent_has("--n:\\\"1\\\"}\"},\"kc\":1}}}},\"t\":\"(1) #lobby\"}]"));
     inform(LIVE_WOKEN, (struct page_info){0}); /* the whole page has nothing more to send */
     assert_int_equal(sent.len, 0);
     patch("/");

@@ -62,7 +62,8 @@ static void a_page_without_javascript_has_messages_and_forms(void **state)
     buf_init(&html, FAKE_FRAME_MAX);
     buf_init(&title, 1024);
     render_dead(&html, &title, "/lobby");
-    assert_true(slice_starts(buf_slice(&html), slice_of("<style nonce=\"NONCE\">")));
+    assert_true(
+        slice_starts(buf_slice(&html), slice_of("<style id=\"count-rules\" nonce=\"NONCE\">")));
     assert_non_null(strstr(html.at, "<div class=\"body\">hello</div>"));
     assert_non_null(strstr(html.at, "action=\"/lobby\" method=\"post\""));
     assert_non_null(strstr(html.at, "name=\"_csrf_token\" value=\""));
