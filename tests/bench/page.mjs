@@ -18,15 +18,14 @@ const ROOMS = 65;
 const UNREAD_ROOMS = 10;
 const LINES = 200;
 const REPLIES = 30;
-const EVENTS = 8; // of a row in each round
-const QUIET_MS = 80; // after an event, times the slowdown's root
 
 const wide = { viewport: { width: 1280, height: 800 } };
 const narrow = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
+/* A row has `events` in each round. The page gets `quietMs` to finish each of them. */
 const screens = {
-  desktop: { options: wide, slowdown: 1 },
-  phone: { options: narrow, slowdown: 4 },
-  thread: { options: wide, slowdown: 1, hasThread: true },
+  desktop: { options: wide, slowdown: 1, events: 8, quietMs: 100 },
+  phone: { options: narrow, slowdown: 4, events: 4, quietMs: 200 },
+  thread: { options: wide, slowdown: 1, events: 8, quietMs: 100, hasThread: true },
 };
 
 /* Runs in the page. */
@@ -44,14 +43,18 @@ function keepLines(count) {
   return lines.length;
 }
 
-/* Only `act` is measured. The node sends nothing for a row that `isLocal`. A row that `leaves` the
+/* Only `act` is measured. The frame that it causes matches `awaits`. A row that `leaves` the
  * room has only the 50 lines with which a room opens. */
 const rows = {
-  receive: { act: ({ team }) => team.post('lobby') },
-  limit: { isLocal: true, act: ({ page }) => page.evaluate(appendByHand) },
-  count: { act: ({ team }, i) => team.post(`room-${1 + (i % UNREAD_ROOMS)}`) },
-  key: { isLocal: true, act: ({ page }) => page.keyboard.press('a') },
+  receive: { awaits: /"stream"/, act: ({ team }) => team.post('lobby') },
+  limit: { act: ({ page }) => page.evaluate(appendByHand) },
+  count: {
+    awaits: /--n:/,
+    act: ({ team }) => team.post(`room-${1 + (team.posted % UNREAD_ROOMS)}`),
+  },
+  key: { act: ({ page }) => page.keyboard.press('a') },
   send: {
+    awaits: /"stream"/,
     prepare: ({ page }) => page.keyboard.insertText('A reply of about the usual length'),
     act: ({ page, button }) =>
       button ? page.touchscreen.tap(button.x + 9, button.y + 9) : page.keyboard.press('Enter'),
@@ -76,7 +79,7 @@ async function startTeam(program) {
 }
 
 /* Not browser.tab(), whose observers would add to the page's work. */
-async function openReader(browser, team, { options, slowdown, hasThread }) {
+async function openReader(browser, team, { options, hasThread, ...screen }) {
   const context = await browser.driven.newContext(options);
   const page = await context.newPage();
   const tab = new Tab(context, page);
@@ -85,11 +88,11 @@ async function openReader(browser, team, { options, slowdown, hasThread }) {
   const session = await context.newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
   const button = options.hasTouch && (await page.locator('#send').boundingBox());
-  return { team, tab, page, session, slowdown, button };
+  return { ...screen, team, tab, page, session, button };
 }
 
-async function fillLog({ team, page, tab }) {
-  const wanted = LINES - EVENTS;
+async function fillLog({ team, page, tab, events }) {
+  const wanted = LINES - events;
   const count = () => page.evaluate(keepLines, wanted);
   await page.evaluate(() => document.querySelector('#log').scrollTo(0, 0));
   await team.fill('lobby', wanted - (await count()));
@@ -100,19 +103,18 @@ async function fillLog({ team, page, tab }) {
 
 async function usedMs({ session }) {
   const { metrics } = await session.send('Performance.getMetrics');
-  const seconds = name => metrics.find(metric => metric.name === name).value;
-  return 1000 * seconds('TaskDuration');
+  return 1000 * metrics.find(({ name }) => name === 'TaskDuration').value;
 }
 
 /* Resolves to the mean time of an event. */
-async function measure(reader, { prepare, act, isLocal, leaves }) {
+async function measure(reader, { prepare, act, awaits, leaves }) {
   const slow = rate => reader.session.send('Emulation.setCPUThrottlingRate', { rate });
-  const settle = () => pause(QUIET_MS * Math.sqrt(reader.slowdown));
+  const settle = () => pause(reader.quietMs);
   if (!leaves) await fillLog(reader);
   await slow(reader.slowdown);
   await settle();
   let ms = -(await usedMs(reader));
-  for (let i = 0; i < EVENTS; i++) {
+  for (let i = 0; i < reader.events; i++) {
     if (prepare) {
       ms += await usedMs(reader);
       await prepare(reader);
@@ -122,13 +124,13 @@ async function measure(reader, { prepare, act, isLocal, leaves }) {
     const { received } = reader.tab;
     const frames = received.length;
     await act(reader, i);
-    if (!isLocal)
-      await until('the node has sent a frame', () => received.length > frames, 15_000, 5);
+    const hasCome = () => awaits.test(JSON.stringify(received.slice(frames)));
+    if (awaits) await until(`a frame has ${awaits}`, hasCome, 15_000, 5);
     await settle();
   }
   ms += await usedMs(reader);
   await slow(1);
-  return ms / EVENTS;
+  return ms / reader.events;
 }
 
 /* ---- the command ---- */
