@@ -82,7 +82,7 @@ struct element {
 struct fragment {
     unsigned holes;
     bool is_part;
-    unsigned component;          /* its number, from 1; 0 = the fragment is no component */
+    unsigned component;          /* its number, from 1; 0 = it is not a component */
     size_t code_start, code_end; /* of a component: the code for its inside, in `code` */
 };
 

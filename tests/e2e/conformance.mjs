@@ -249,7 +249,7 @@ describe('joining', () => {
     await view.say('<script>alert(1)</script> & "quotes"');
     // Removes what differs between renders and pages: the command id, the style's nonce, and unread
     // counts.
-    const settled = html => html.replace(/(name="nonce" value=")[^"]*/g, '$1').replace(/(<style) nonce="[^"]*"/g, '$1')
+    const settled = html => html.replace(/(name="nonce" value=")[^"]*/g, '$1').replace(/(<style[^>]*) nonce="[^"]*"/g, '$1')
       .replace(/\.r-[0-9a-f]{8} [^{]*\{[^}]*\}/g, '').trim();
     const compare = where => until(`${where} is the same both ways`, async () => {
       const dead = await Page.open(one.url, where, { cookie: view.page.cookie });

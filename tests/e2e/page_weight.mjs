@@ -46,7 +46,7 @@ for (const hasAccounts of [false, true]) {
       const [{ bytes }] = pages, html = zlib.gunzipSync(bytes).toString();
       const secrets = [...html.matchAll(/(?:csrf-token" content|_csrf_token" value|data-phx-session)="([^"]+)"/g)].map(match => match[1]);
       assert.equal(secrets.length, hasAccounts ? 5 : 3); // a member's menus have two forms
-      secrets.push(html.match(/<style nonce="([^"]+)"/)[1]);
+      secrets.push(html.match(/<style [^>]*nonce="([^"]+)"/)[1]);
       for (const token of secrets) assert.equal(bytes.toString('latin1').split(token).length, html.split(token).length);
       assert.ok(new Set(pages.map(page => page.bytes.indexOf(0, 10))).size > 1, 'the padding varies');
     });

@@ -37,6 +37,7 @@ before(async () => {
   const kari = { name: 'Kari', team: team.cluster, isPatient: true };
   tab = await browser.visit(team.node.url, '/lobby', kari);
   await tab.page.evaluate(countPatches);
+  await tab.say('Hello'); // which leads from the first unread message to the end
 }, limit);
 
 after(async () => {
