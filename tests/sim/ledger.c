@@ -81,12 +81,11 @@ static bool is_voter(const struct computer *computer)
     return false;
 }
 
-static size_t list_voters(const struct raft *raft, raft_id voters[MEMBERS_MAX])
+static size_t list_voters(const struct raft_configuration *list, raft_id voters[MEMBERS_MAX])
 {
     size_t count = 0;
-    for (unsigned i = 0; i < raft->configuration.n; i++)
-        if (raft->configuration.servers[i].role == RAFT_VOTER)
-            voters[count++] = raft->configuration.servers[i].id;
+    for (unsigned i = 0; i < list->n; i++)
+        if (list->servers[i].role == RAFT_VOTER) voters[count++] = list->servers[i].id;
     return count;
 }
 
@@ -145,7 +144,7 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
     if (raft->commit_index > lapse->committed && !computer->is_clone) lapse->is_open = false;
     if (!lapse->is_open || has_waited(simulation, lapse)) return;
     if (lapse->began_ms == 0) lapse->began_ms = now_ms;
-    lapse->is_only_voter = list_voters(raft, voters) == 1 && voters[0] == raft->id;
+    lapse->is_only_voter = list_voters(&raft->configuration, voters) == 1 && voters[0] == raft->id;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *other = &simulation->computers[i];
         if (!can_meet(computer, other))
@@ -283,10 +282,9 @@ void ledger_turn(struct computer *computer)
         ledger->excuse = why_lost(simulation, lacking);
     }
     if (raft->commit_index > ledger->committed) take_entries(simulation, raft);
-    if (raft->configuration_uncommitted_index == 0 &&
-        raft->configuration_committed_index > ledger->voters_index) {
+    if (raft->configuration_committed_index > ledger->voters_index) {
         ledger->voters_index = raft->configuration_committed_index;
-        ledger->voters_count = list_voters(raft, ledger->voters);
+        ledger->voters_count = list_voters(&raft->configuration_committed, ledger->voters);
     }
     follow_lapse(computer, raft);
 }
@@ -368,7 +366,8 @@ enum exception ledger_why_stuck(struct simulation *simulation)
         const struct raft *raft = raft_of(&simulation->computers[i]);
         raft_id voters[MEMBERS_MAX];
         if (raft == NULL || raft->configuration_uncommitted_index <= ledger->voters_index) continue;
-        if (!has_majority(simulation, voters, list_voters(raft, voters))) return MAJORITY_LOST;
+        if (!has_majority(simulation, voters, list_voters(&raft->configuration, voters)))
+            return MAJORITY_LOST;
     }
     if (is_only_voter_exposed(simulation)) return OLD_ONLY_VOTER;
     if (is_wait_unanswered(simulation)) return WAIT_UNANSWERED;

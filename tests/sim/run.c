@@ -50,24 +50,25 @@ static void run_and_start(struct simulation *simulation, uint64_t for_ms)
 
 /* ---- the end of a run ---- */
 
-/* Returns how much longer the nodes may take, if only cluster.boot_wait can end their wait. */
-static uint64_t excuse_wait(struct simulation *simulation)
+/* Can only the end of cluster.boot_wait help the nodes, and may it still be ahead? */
+static bool must_wait(struct simulation *simulation, uint64_t passed_ms)
 {
-    if (simulation->boot_wait_ms == UINT32_MAX || ledger_why_stuck(simulation) != WAIT_UNANSWERED)
-        return 0;
-    simulation->exceptions[WAIT_UNANSWERED] = true;
-    return simulation->boot_wait_ms;
+    return simulation->boot_wait_ms != UINT32_MAX && passed_ms < simulation->boot_wait_ms &&
+           ledger_why_stuck(simulation) == WAIT_UNANSWERED;
 }
 
-/* Nodes are soon up to date, whatever clients do meanwhile. */
+/* Nodes are soon up to date, whatever clients do meanwhile. The time in which they must wait does
+ * not count. A step takes seconds if the operator waits for a command. */
 static bool settle(struct simulation *simulation, struct run_result *result)
 {
-    uint64_t repaired_ms = simulation->schedule.now_ms;
+    uint64_t repaired_ms = simulation->schedule.now_ms, waited_ms = 0;
     uint64_t most_ms = LEVEL_MS + (simulation->losses > 1 ? DELAY_MS : 0);
-    for (uint64_t step = 0; !simulation_is_level(simulation); step++) {
-        if (step == LEVEL_MS / STEP_MS) most_ms += excuse_wait(simulation);
-        if (simulation->schedule.is_halted || simulation->schedule.now_ms - repaired_ms > most_ms)
-            return false;
+    while (!simulation_is_level(simulation)) {
+        uint64_t passed_ms = simulation->schedule.now_ms - repaired_ms;
+        if (must_wait(simulation, passed_ms)) waited_ms = passed_ms;
+        if (simulation->schedule.is_halted || passed_ms > waited_ms + most_ms) return false;
+        if (passed_ms > most_ms || waited_ms >= LEVEL_MS)
+            simulation->exceptions[WAIT_UNANSWERED] = true;
         run_and_start(simulation, STEP_MS);
     }
     result->level_ms = simulation->schedule.now_ms - repaired_ms;
