@@ -108,7 +108,7 @@ struct neighbour { /* what we know of another node */
     uint64_t asked_ms;         /* clock_ms of our last question about a rejected link; 0 = none */
     uint64_t listed_ms;        /* clock_ms of its last response with its members; 0 = none */
     uint64_t refuses_ms;       /* clock_ms since when it lists us at another address; 0 = not */
-    uint64_t emptied_ms;       /* clock_ms when it last asked to join under a new id; 0 = never */
+    uint64_t emptied_ms;       /* clock_ms when it last asked under another id; 0 = never */
     uint64_t differs_at;       /* number of an event that differs from ours; 0 = none */
     uint64_t differs_since_ms; /* clock_ms */
     enum healing_step noted_steps[HEALING_CAUSES]; /* the last ones in "What happened" */

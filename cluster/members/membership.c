@@ -28,10 +28,14 @@ void membership_question_encode(struct buf *out, const struct membership_questio
     wire_put_u64(out, question->joined);
     wire_put_long_text(out, slice_from(question->self));
     wire_put_u8(out, question->formats_max);
-    if (!question->is_healing) return;
-    buf_append(out, question->former.cluster, sizeof question->former.cluster);
-    wire_put_u64(out, question->former.number);
-    buf_append(out, &question->former.digest, sizeof question->former.digest);
+    if (question->is_healing) {
+        buf_append(out, question->former.cluster, sizeof question->former.cluster);
+        wire_put_u64(out, question->former.number);
+        buf_append(out, &question->former.digest, sizeof question->former.digest);
+    }
+    if (question->log_end.index == 0) return;
+    wire_put_u64(out, question->log_end.term);
+    wire_put_u64(out, question->log_end.index);
 }
 
 int membership_question_decode(struct membership_question *question, struct slice bytes)
@@ -49,6 +53,10 @@ int membership_question_decode(struct membership_question *question, struct slic
         wire_copy(&wire, question->former.cluster, sizeof question->former.cluster);
         question->former.number = wire_get_u64(&wire);
         wire_copy(&wire, &question->former.digest, sizeof question->former.digest);
+    }
+    if (wire.rest.len >= sizeof question->log_end) {
+        question->log_end.term = wire_get_u64(&wire);
+        question->log_end.index = wire_get_u64(&wire);
     }
     return wire.failed || version != MEMBERSHIP_VERSION || question->id == 0 ? ERR_FORMAT : 0;
 }

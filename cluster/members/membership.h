@@ -17,6 +17,7 @@
  *   question   version u8 = 1 | raft id u64 | cluster 16 (zeros: none yet) | joined u64
  *              | name=host:port long text | newest data format that it reads u8
  *              | only with is_healing: former cluster 16, number u64, digest 16
+ *              | only with a log: term u64 and index u64 of its last entry
  *   answer     version u8 = 1 | verdict u8 | cluster 16 | cluster name text
  *              | index of the list of members u64 | members u8
  *              | for each: id u64, role u8, name=host:port long text | sentence text
@@ -31,6 +32,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "chat/event.h"
+#include "cluster/gossip/heartbeat.h"
 #include "cluster/members/peers.h"
 #include "store/rejoin.h"
 
@@ -55,6 +57,7 @@ struct membership_question {
     uint8_t formats_max;  /* the newest data format that its program reads */
     bool is_healing;      /* it wants to replace the member with its name and address */
     struct former_history former;
+    struct log_end log_end; /* zeros: it has no log, or runs release 0.4.0 or older */
 };
 
 struct listed_member {

@@ -156,6 +156,7 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     if (inquiry->is_to_stranger) question.joined = 0; /* or it would report a rival */
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
+    if (node->raft_is_open) question.log_end = node_log_end(node);
     question.is_healing = node_former_history(node) != NULL;
     if (!node->options.dir->rejoin.was_empty) question.former = node->options.dir->rejoin.former;
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);

@@ -174,11 +174,26 @@ static void check_forgotten(struct node *node, const struct membership_question 
     found_old(node, evidence.text);
 }
 
+static bool is_newer(struct log_end one, struct log_end other)
+{
+    return one.term != other.term ? one.term > other.term : one.index > other.index;
+}
+
+/* Has a machine gone back to the id that our newest list replaces? Then it has lost the data of its
+ * new id. But if its log is newer than ours, the cluster may have gone on without that list. */
+static bool is_former_id(const struct node *node, const struct membership_question *question)
+{
+    return node->raft_is_open && !node_has_member(node, question->id) &&
+           node_server(&node->raft.configuration_committed, question->id) != NULL &&
+           !is_newer(question->log_end, node_log_end(node));
+}
+
 void node_rollback_asked(struct node *node, const struct membership_question *question)
 {
     check_forgotten(node, question);
+    if (question->joined != 0 && !is_former_id(node, question)) return;
     /* An emptied member cannot tell a clone from its original. */
-    if (question->joined != 0 || !node->options.may_heal || waits_after_move(node)) return;
+    if (!node->options.may_heal || waits_after_move(node)) return;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         struct neighbour *other = &node->heartbeats.neighbours[i];
         if (slice_is(self_name(question->self), other->name) &&
@@ -214,11 +229,6 @@ void node_rollback_answered(struct node *node, const char *where,
 }
 
 /* ---- the three steps ---- */
-
-static bool is_newer(struct log_end one, struct log_end other)
-{
-    return one.term != other.term ? one.term > other.term : one.index > other.index;
-}
 
 bool node_needs_list(const struct node *node, const struct neighbour *other)
 {

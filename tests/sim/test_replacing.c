@@ -380,6 +380,46 @@ static void an_image_from_before_a_healing_heals_again(void **state)
     assert_votes(place);
 }
 
+/* After a boot, the others do not know whether the list with the new id is committed. */
+static void booted_members_do_not_wait_for_an_id_that_an_image_has_undone(void **state)
+{
+    for (unsigned moment = APPENDED; moment < MOMENTS; moment++) {
+        if (moment > APPENDED) nodes_end(NULL);
+        begin(3);
+        cluster.boot_wait_ms = UINT32_MAX;
+        unsigned head = leader(), place = nodes_follower();
+        nodes_take_image(place);
+        heal_until(place, (enum moment)moment);
+        WAIT_FOR(nodes_raft(head)->last_stored == raft_last_index(nodes_raft(head)));
+        nodes_boot((place + 1) % 3);
+        nodes_boot((place + 2) % 3);
+        nodes_boot_image(place);
+        assert_votes(place);
+    }
+}
+
+/* The replacement was never committed, and the former id came back. Only it has the message. */
+static void booted_members_wait_if_a_former_id_has_a_newer_log(void **state)
+{
+    begin(3);
+    unsigned head = leader(), place = (head + 1) % 3, third = (head + 2) % 3;
+    nodes_take_image(place);
+    nodes_take_image(third);
+    heal_until(place, APPENDED);
+    computer_kill(&cluster.computers[third], true);
+    WAIT_FOR(nodes_raft(head)->last_stored == raft_last_index(nodes_raft(head)));
+    computer_kill(&cluster.computers[head], true);
+    nodes_boot_image(place);
+    nodes_start(third);
+    nodes_write_many(leader(), 1, "acknowledged");
+    cluster.boot_wait_ms = UINT32_MAX;
+    nodes_boot_image(third);
+    nodes_boot(place);
+    nodes_start(head);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(node_is_in_doubt(cluster.computers[head].node));
+}
+
 /* The image has the new id, which has acknowledged a message since. Only the leader knows that. */
 static void an_image_from_before_raft_began_waits_after_a_boot(void **state)
 {
@@ -501,6 +541,8 @@ int main(int argc, char **argv)
         TEST(a_node_that_is_removed_halfway_waits_until_it_is_added),
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
         TEST(an_image_from_before_a_healing_heals_again),
+        TEST(booted_members_do_not_wait_for_an_id_that_an_image_has_undone),
+        TEST(booted_members_wait_if_a_former_id_has_a_newer_log),
         TEST(a_leader_that_has_just_healed_can_be_removed_and_added),
         TEST(an_image_from_before_raft_began_waits_after_a_boot),
         TEST(a_node_heals_again_if_all_others_forget_its_admission),
