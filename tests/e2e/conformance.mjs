@@ -72,7 +72,9 @@ const refusal = async promise => {
 
 /* Any reply may bring the reader's style and title, which count other tests' unread messages. */
 function assertEmpty({ status, response: { diff = {}, ...more } }) {
-  assert.deepEqual([status, more, Object.keys(diff).filter(key => !['2', '3', 't'].includes(key))], ['ok', {}, []]);
+  const keys = [...Object.keys(diff), ...Object.keys(diff.c ?? {}).map(number => `c${number}`)];
+  const others = keys.filter(key => !['0', '2', 'c', 'c1', 't'].includes(key));
+  assert.deepEqual([status, more, others], ['ok', {}, []]);
 }
 
 describe('the page and the upgrade', () => {
