@@ -63,6 +63,7 @@ struct event_store {
     bool read_only, is_unchecked, may_heal;
     struct flaws *flaws;
     uint64_t patrolled;   /* the last event that event_store_patrol has checked */
+    uint64_t patrol_end;  /* where its round ends; fixed, because the history keeps growing */
     uint64_t map_spare;   /* bytes that a growing map has free for a transaction; 0 = fixed size */
     bool is_map_full;     /* the last write transaction failed for this reason */
     bool copies_on_write; /* btrfs: overwriting needs free space, too */

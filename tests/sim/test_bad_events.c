@@ -1,4 +1,4 @@
-/* A node that starts with a damaged message must still make the same events as the others. */
+/* A node finds a damaged message, and still makes the same events as the others. */
 #include "bad_events.h"
 #include "nodes.h"
 #include "operator.h"
@@ -45,11 +45,25 @@ static void a_damaged_earlier_message_changes_no_later_ts(void **state)
     restart_and_write(2, true);
 }
 
+static void a_history_that_keeps_growing_is_checked_again(void **state)
+{
+    nodes_begin_healing(3, 8192, 0);
+    struct computer *victim = &cluster.computers[nodes_follower()];
+    for (unsigned i = 0; i < 60; i++) {
+        nodes_write_many(nodes_leader()->place, 1, "busy");
+        simulation_run(&cluster, 100);
+        if (i == 10 || i == 30) assert_true(bad_events_flip(victim, 2));
+    }
+    bad_events_check(&cluster);
+    assert_string_equal(cluster.complaint, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         PROMISE("P2", a_damaged_last_message_changes_no_later_ts),
         PROMISE("P2", a_damaged_earlier_message_changes_no_later_ts),
+        cmocka_unit_test_teardown(a_history_that_keeps_growing_is_checked_again, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
