@@ -55,6 +55,15 @@ static void tell_link(struct mesh *mesh, uint64_t peer)
     mesh->handler.on_link(mesh->handler.owner, peer);
 }
 
+static void close_in(void *owner)
+{
+    struct mesh_peer *peer = owner;
+    if (peer->in == NULL) return;
+    link_close(peer->in);
+    peer->in = NULL;
+    tell_link(peer->mesh, peer->id);
+}
+
 /* ---- our link to a peer ---- */
 
 static void on_retry(uv_timer_t *timer)
@@ -160,6 +169,7 @@ static void move(struct mesh_peer *peer, const char *address)
     if (strcmp(peer->address, address) == 0) return;
     set_address(peer, address);
     transport_hang_up(&peer->dial);
+    close_in(peer); /* or a node at the old address would pass for the one at the new address */
     close_out(peer);
     uv_timer_start(&peer->retry, on_retry, 0, 0);
 }
@@ -183,15 +193,6 @@ void mesh_add(struct mesh *mesh, uint64_t id, const char *address)
 }
 
 /* ---- their links to us ---- */
-
-static void close_in(void *owner)
-{
-    struct mesh_peer *peer = owner;
-    if (peer->in == NULL) return;
-    link_close(peer->in);
-    peer->in = NULL;
-    tell_link(peer->mesh, peer->id);
-}
 
 static ssize_t on_in_bytes(void *owner, struct slice bytes)
 {

@@ -29,7 +29,7 @@ struct mesh_handler {
 struct mesh *mesh_new(uv_loop_t *loop, struct transport *transport,
                       const struct mesh_handler *handler);
 
-/* Adds a peer and dials it. A known peer is dialed again only if its address has changed.
+/* Adds a peer and dials it. If a known peer's address has changed, both links begin again.
  * `address`, host:port or name=host:port, is copied. */
 void mesh_add(struct mesh *mesh, uint64_t id, const char *address);
 

@@ -499,6 +499,25 @@ static void a_clone_gets_no_vote_and_leaves(void **state)
     assert_all_have(3);
 }
 
+static void hear_question_of_clone(void *node)
+{
+    char self[SELF_SIZE];
+    snprintf(self, sizeof self, "%s=10.0.9.9:7000", copy->name);
+    node_met(node, copy->dir.raft_id, self);
+}
+
+/* The clone only asks, and then exits. The original's connections outlast its silence. */
+static void an_original_returns_after_its_clone_has_taken_its_address(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    simulation_isolate(&cluster, copy->place, true);
+    simulation_run(&cluster, HEARTBEAT_AWAY_MS + 200);
+    computer_run(nodes_leader(), hear_question_of_clone, nodes_leader()->node);
+    simulation_isolate(&cluster, copy->place, false);
+    write_some(1);
+    assert_all_have(1);
+}
+
 /* The only member that could have refused the clone has forgotten the original. */
 static void an_emptied_member_does_not_vouch_for_a_clone(void **state)
 {
@@ -717,6 +736,8 @@ int main(void)
         PROMISE_WITH("P1", a_damaged_boot_file_begins_a_wait_and_deleting_it_ends_any, NULL,
                      nodes_end),
         PROMISE_WITH("P1", a_clone_gets_no_vote_and_leaves, NULL, nodes_end),
+        cmocka_unit_test_teardown(an_original_returns_after_its_clone_has_taken_its_address,
+                                  nodes_end),
         PROMISE("P1", a_machine_may_move_but_not_with_old_data),
         PROMISE("P1", an_image_of_a_single_server_waits_to_be_asked),
         PROMISE_WITH("P1", an_old_directory_of_a_single_server_waits_to_be_asked, NULL, nodes_end),
