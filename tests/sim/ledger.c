@@ -306,6 +306,13 @@ void ledger_event(struct computer *computer, const struct event *event)
     ledger->indexes[ledger->events - 1] = event->index;
 }
 
+void ledger_check_leader(struct simulation *simulation)
+{
+    unsigned place = simulation_leader(simulation);
+    if (place == simulation->count || simulation->ledger->events == 0) return;
+    if (is_foreign(&simulation->computers[place])) end_in_loss(&simulation->computers[place], 1);
+}
+
 /* ---- a cluster that has stopped ---- */
 
 static bool has_majority(const struct simulation *simulation, const raft_id *voters, size_t count)

@@ -69,5 +69,8 @@ uint64_t ledger_held(const struct computer *computer);
 
 /* Call it before a complaint that a node did not know of this acknowledged event. */
 void ledger_missed(struct simulation *simulation, uint64_t number);
+/* Ends the run if the nodes have settled on a new cluster. No event may ever show that loss,
+ * because clients cannot write there without their accounts. */
+void ledger_check_leader(struct simulation *simulation);
 /* The cluster has not recovered. Returns why it could not, or NO_EXCEPTION. */
 enum exception ledger_why_stuck(struct simulation *simulation);

@@ -84,6 +84,7 @@ static void prove(struct simulation *simulation, struct run_result *result)
            simulation->schedule.now_ms - begun_ms < PROOF_MS)
         run_and_start(simulation, STEP_MS);
     result->proof_ms = simulation->schedule.now_ms - begun_ms;
+    ledger_check_leader(simulation);
     if (!simulation->schedule.is_halted) users_end_proof(simulation->users, result->proof_ms);
 }
 
