@@ -333,6 +333,23 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
     return 2 * usable > count;
 }
 
+/* Does a node wait for this voter's new id, which an older disk has undone? It cannot know that the
+ * list with that id was never committed. */
+static bool has_lost_new_id(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        const struct raft *raft = raft_of(other);
+        if (raft == NULL || !node_is_in_doubt(other->node) ||
+            raft->configuration_uncommitted_index <= simulation->ledger->voters_index)
+            continue;
+        const struct neighbour *known = heartbeats_named(&other->node->heartbeats, computer->name);
+        if (known != NULL && known->id != computer->disk.log.id) return true;
+    }
+    return false;
+}
+
 /* A voter that has lost its data needs a leader, while another node waits to hear that voter. Its
  * request to heal ends the wait, unless healing is off or one of the two may be a clone. */
 static bool is_wait_unanswered(const struct simulation *simulation)
@@ -342,7 +359,7 @@ static bool is_wait_unanswered(const struct simulation *simulation)
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
         if (!computer->is_member && !is_voter(computer)) continue;
-        bool runs = raft_of(computer) != NULL && is_voter(computer);
+        bool runs = raft_of(computer) != NULL && is_voter(computer) && !has_lost_new_id(computer);
         bool is_certain = runs && !node_is_in_doubt(computer->node);
         certain += is_certain;
         silent += !runs && computer->is_odd;
