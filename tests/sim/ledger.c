@@ -186,7 +186,24 @@ static enum exception why_lost(const struct simulation *simulation, uint64_t ind
         if (has_waited(simulation, lapse) && !simulation->computers[i].is_clone)
             return WITNESS_AWAY;
     }
-    return NO_EXCEPTION;
+    bool is_split = index <= ledger->committed && ledger->terms[index] == ledger->split_term;
+    return is_split ? ledger->split_excuse : NO_EXCEPTION;
+}
+
+/* An older disk may vote twice in a term. The entries of both leaders then look alike, and the disk
+ * seems to catch up. So the excuse for a fork in that term is decided at the second election. */
+static void follow_leader(const struct computer *computer, raft_term term)
+{
+    struct ledger *ledger = computer->simulation->ledger;
+    struct lapse *lapse = &ledger->lapses[computer->place];
+    if (lapse->has_led && ledger->led[computer->place] == term) return;
+    for (unsigned i = 0; i < COMPUTERS_MAX; i++) {
+        if (ledger->led[i] != term) continue;
+        ledger->split_excuse = why_lost(computer->simulation, ledger_held(computer) + 1);
+        ledger->split_term = term;
+    }
+    lapse->has_led = true;
+    ledger->led[computer->place] = term;
 }
 
 void ledger_missed(struct simulation *simulation, uint64_t number)
@@ -287,6 +304,7 @@ void ledger_turn(struct computer *computer)
         ledger->voters_count = list_voters(&raft->configuration_committed, ledger->voters);
     }
     follow_lapse(computer, raft);
+    if (raft->state == RAFT_LEADER) follow_leader(computer, raft->current_term);
 }
 
 void ledger_event(struct computer *computer, const struct event *event)

@@ -30,6 +30,7 @@ struct lapse { /* a computer runs on an older disk, and has not caught up since 
     bool is_open;
     bool is_image;
     bool is_only_voter;                 /* according to that disk */
+    bool has_led;                       /* with that disk */
     uint64_t began_ms;                  /* when its node first ran on that disk; 0: not yet */
     uint64_t committed;                 /* the ledger's last index when the disk was replaced */
     uint64_t witnessed;                 /* the newest index that a node within its reach had */
@@ -48,7 +49,10 @@ struct ledger {
     uint64_t voters_index;
     uint64_t lost_from; /* no voter has the entries from this index on; 0: none are lost */
     struct lapse lapses[COMPUTERS_MAX];
-    enum exception excuse; /* why a leader lacks committed entries */
+    enum exception excuse;        /* why a leader lacks committed entries */
+    raft_term led[COMPUTERS_MAX]; /* the last term in which each computer was elected */
+    raft_term split_term;         /* a term with two elections; 0: none */
+    enum exception split_excuse;  /* why its second election was possible */
 };
 
 const char *exception_words(enum exception exception);
