@@ -203,6 +203,11 @@ static void ask_all(struct node *node, uint64_t now_ms)
         ask_one(asking, self_address(node->members.told[i].self));
     for (size_t i = 0; i < node->heartbeats.count; i++)
         ask_one(asking, node->heartbeats.neighbours[i].address);
+    /* A member may be at its first address again, or the newer one may have been a clone's. */
+    for (unsigned i = 0; node->raft_is_open && i < node->raft.configuration.n; i++) {
+        const struct raft_server *first = &node->raft.configuration.servers[i];
+        if (first->id != node->id) ask_one(asking, self_address(first->address));
+    }
 }
 
 static void ask_unlinked(struct node *node, uint64_t now_ms)
