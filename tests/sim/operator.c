@@ -218,10 +218,23 @@ static void correct_join_line(const struct simulation *simulation, struct comput
     computer_stop(computer);
 }
 
+/* An emptied founder at a new address is a stranger to the members, and advises a `join` line. */
+static bool needs_join_line(struct computer *computer)
+{
+    struct cluster_status status;
+    return computer->has_moved && !computer->joins && computer_status(computer, &status) &&
+           strstr(status.waiting_reason, "start it with cluster.join") != NULL;
+}
+
 /* An earlier request may have failed, or a removal may have been done although nobody heard. */
 static void ask_again(struct simulation *simulation, struct computer *computer)
 {
     uint64_t now_ms = simulation->schedule.now_ms;
+    if (needs_join_line(computer) && may_help(simulation, computer)) {
+        computer->joins = true;
+        computer_stop(computer);
+        return;
+    }
     bool is_old = computer->is_listed && is_doubled(computer);
     bool is_settled = computer->is_member && !is_old;
     if (!computer->is_wanted || is_settled || now_ms < computer->ask_ms) return;
