@@ -384,6 +384,13 @@ describe('with accounts', () => {
     }
   });
 
+  test('the list of threads shows no loading bar once it is there', limit, async () => {
+    await post('ola', 'lobby', 'At noon', { thread: await post('kari', 'lobby', 'A walk?') });
+    await kari.open(`${node.url}/-/threads`);
+    const first = kari.page.locator('.on-threads .body', { hasText: 'A walk?' });
+    assert.equal(await first.evaluate(one => getComputedStyle(one, '::after').content), 'none');
+  });
+
   test('replies move into the room when retention deletes their first message', limit, async () => {
     await must(node, 'POST /api/rooms', tokens.kari, { name: 'brief' });
     const first = await post('kari', 'brief', 'Soon gone');
