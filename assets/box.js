@@ -3,7 +3,7 @@ import { Ask } from "./ask.js";
 import { Chosen } from "./chosen.js";
 import { commandIn, commandWarning } from "./commands.js";
 import { Format } from "./format.js";
-import { latinKey } from "./keys.js";
+import { isLost } from "./keys.js";
 import { Lines } from "./lines.js";
 import { Unsent } from "./unsent.js";
 /** @import { Typed } from "./early.js" */
@@ -250,20 +250,10 @@ export class Box {
   /** Is it a device without a mouse? Most of them have no Shift key either. */
   static isTouched() { return matchMedia("(hover: none)").matches; }
 
-  /** Does this key write or paste text while no field has the focus? Then the text is meant for the
-   * message box. @param {KeyboardEvent} event */
-  static isLost(event) {
-    const { target, key } = event;
-    if (!(target instanceof Element) || target.closest("input:not([name=in_room]), textarea, dialog")) return false;
-    const hasModifier = (event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph");
-    if (hasModifier) return latinKey(event) === "v" && !event.altKey;
-    return key.length === 1 && key !== " ";
-  }
-
   /** @param {KeyboardEvent} event */
   onKey(event) {
     const { target, key } = event, isInThread = target instanceof Element && !!target.closest("#panel");
-    if (Box.isLost(event) && isInThread === this.isThread) {
+    if (isLost(event) && isInThread === this.isThread) {
       /** @type {HTMLElement | null} A new visitor has the field for a name in place of the box. */
       const field = this.area ?? document.querySelector("input#compose");
       field?.focus({ preventScroll: true });

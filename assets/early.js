@@ -4,6 +4,7 @@ import { Box } from "./box.js";
 import { Chosen } from "./chosen.js";
 import { Finder } from "./finder.js";
 import { Format } from "./format.js";
+import { isLost } from "./keys.js";
 import { Options } from "./options.js";
 
 /** @typedef {{text: string, files: File[]}} Typed  in a list, Enter has ended all but the last */
@@ -39,7 +40,7 @@ export class Early {
     };
     field.oninput = onChange;
     // These run before the handlers of the boxes, which belong to the room that is being left.
-    addEventListener("keydown", event => { if (this.isWaiting && Box.isLost(event)) field.focus({ preventScroll: true }); }, true);
+    addEventListener("keydown", event => { if (this.isWaiting && isLost(event)) field.focus({ preventScroll: true }); }, true);
     addEventListener("paste", event => { if (this.isHeld) this.takeFiles(event, Chosen.pasted(event)); }, true);
     addEventListener("drop", event => { if (this.isWaiting) this.takeFiles(event, event.dataTransfer); }, true);
     addEventListener("phx:page-loading-start", event => {

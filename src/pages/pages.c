@@ -86,6 +86,9 @@ static void add_head(struct buf *out, const struct frame *frame, struct spans *s
         add_script(out, frame, "phoenix.min.js", true);
         add_script(out, frame, "phoenix_live_view.min.js", true);
         add_script(out, frame, "app.js", true);
+        markup_add(out, "<script src=\""); /* it must run before the page is drawn */
+        add_asset(out, frame, "first_keys.js");
+        markup_add(out, "\"></script>\n");
     }
     markup_add(out, "</head>\n");
     spans_add(spans, from, out->len);

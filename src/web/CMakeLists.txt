@@ -66,6 +66,7 @@ add_custom_command(
     COMMENT "Hashing the rarely used scripts" VERBATIM)
 
 livetea_bundle(app.js start.js rare-hashes)
+livetea_bundle(first_keys.js first_keys.js)
 livetea_bundle(account.js start_account.js)
 livetea_bundle(offline-script.txt offline.js)
 livetea_bundle(sw.js sw.js offline-script offline-style)
@@ -86,6 +87,7 @@ set(ASSET_FILES
     phoenix.min.js=${phoenix_js}
     phoenix_live_view.min.js=${phoenix_live_view_js}
     app.js=${BUILT}/app.js
+    first_keys.js=${BUILT}/first_keys.js
     ${RARE_FILES}
     livetea.css=${BUILT}/livetea.css
     account.css=${BUILT}/account.css

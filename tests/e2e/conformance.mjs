@@ -78,7 +78,7 @@ function assertEmpty({ status, response: { diff = {}, ...more } }) {
 }
 
 describe('the page and the upgrade', () => {
-  test('a room page has one live root, a title and three scripts', async () => {
+  test('a room page has one live root, a title and four scripts', async () => {
     const page = await Page.open(one.url, '/lobby');
     assert.equal(page.status, 200);
     assert.equal((page.html.match(/data-phx-session=/g) ?? []).length, 1);
@@ -87,10 +87,11 @@ describe('the page and the upgrade', () => {
     assert.equal(attribute(page.root, 'data-phx-static'), '');
     assert.equal(tags(page.html, 'title').length, 1);
     const scripts = tags(page.html, 'script').map(tag => attribute(tag, 'src'));
-    assert.equal(scripts.length, 3);
+    assert.equal(scripts.length, 4);
     assert.match(scripts[0], /^\/assets\/phoenix\.min\.js\?v=\w/);
     assert.match(scripts[1], /^\/assets\/phoenix_live_view\.min\.js\?v=\w/);
     assert.match(scripts[2], /^\/assets\/app\.js\?v=\w/);
+    assert.match(scripts[3], /^\/assets\/first_keys\.js\?v=\w/);
     assert.ok(page.csrf);
   });
 

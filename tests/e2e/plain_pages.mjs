@@ -295,7 +295,8 @@ describe('pages without JavaScript', () => {
     const page = await Page.open(node.url, '/nasty', { name: '<i>Kari' });
     const view = await View.join(page);
     for (const html of [page.inner, view.html]) {
-      assert.ok(!/<script(?! defer)/i.test(html) && !/<img/i.test(html) && !/<b>"Bobby/.test(html) && !/<i>Kari/.test(html));
+      assert.doesNotMatch(html, /<script(?! defer| src="\/assets\/first_keys\.js\?)/i);
+      assert.ok(!/<img/i.test(html) && !/<b>"Bobby/.test(html) && !/<i>Kari/.test(html));
       for (const tag of tags(html, 'a')) {
         const href = attribute(tag, 'href') ?? '';
         assert.match(href, /^(\/|#|https?:\/\/|mailto:)/, tag);
