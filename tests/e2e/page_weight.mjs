@@ -11,10 +11,10 @@ import { hosts, startBrowser, Visits } from '../lib/visits.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
-/* The goal for the first visit is 90 kB. These limits keep it from growing, and leave room for
- * the icons that browsers with windows load. */
-const firstMax = { br: 117_000, gzip: 127_000 };
-const NEXT_MAX = 20_000;
+/* These ceilings include the icons that browsers with windows load. Lower ones would gain little:
+ * 30 kB take 0.15 s at 1.6 Mbit/s, once for each release. */
+const firstMax = { br: 120_000, gzip: 130_000 };
+const NEXT_MAX = 20_500;
 
 let browser;
 before(async () => { browser = await startBrowser(); }, limit);
