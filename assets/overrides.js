@@ -23,7 +23,8 @@ function decodeGzip(socket) {
 
 /** If the connection breaks during a change of rooms, the client would load the new room from this
  * page's node, which may be gone. Repeat the request after the next join instead. `push` remembers
- * the request, and `reloadWithJitter` queues it again. @param {LiveSocket} live */
+ * the request, and `reloadWithJitter` queues it again. It gets `log` for a request that has timed
+ * out. Without a connection, the page then waits for the next one. @param {LiveSocket} live */
 function repeatPatches(live) {
   /** @type {Push[]} requests for another page; the last one counts */
   let patches = [];
@@ -36,7 +37,7 @@ function repeatPatches(live) {
   };
   live.reloadWithJitter = (view, log) => {
     const last = patches.at(-1), waiting = last?.channel.pushBuffer;
-    if (last && waiting?.includes(last)) return;
+    if ((log && !live.isConnected()) || (last && waiting?.includes(last))) return;
     if (log || !last || last.receivedResp || ++repeats > 3) return reload(view, log);
     for (const request of patches) request.cancelTimeout();
     patches = [last];
