@@ -341,10 +341,9 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
         /* Without cluster.heal, a node does not use an older disk. */
         bool is_refused = !simulation->may_heal && simulation->ledger->lapses[i].is_open &&
                           !computer->process.is_running;
-        /* An empty log gives no vote: after a healing, or on an image from before it joined. */
-        bool was_reset =
-            computer->dir.rejoin.step != REJOIN_NONE || simulation->ledger->lapses[i].is_open;
-        bool is_too_new = raft_of(computer) != NULL && was_reset && ledger_held(computer) == 0;
+        /* A node that has joined has no vote until it has stored its first entry. */
+        bool is_too_new =
+            raft_of(computer) != NULL && computer->dir.joined != 0 && ledger_held(computer) == 0;
         if (computer->is_clone || is_refused || is_too_new || !is_usable(computer)) continue;
         for (size_t k = 0; k < count; k++)
             usable += voters[k] == computer->disk.log.id;
