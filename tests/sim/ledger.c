@@ -338,9 +338,10 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
     size_t usable = 0;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
-        /* Without cluster.heal, a node does not use an older disk. */
-        bool is_refused = !simulation->may_heal && simulation->ledger->lapses[i].is_open &&
-                          !computer->process.is_running;
+        /* Without cluster.heal, a node does not use an older disk. Its clone can make it older. */
+        bool is_older = simulation->ledger->lapses[i].is_open ||
+                        (computer->has_moved && strstr(computer->last_words, "older copy") != NULL);
+        bool is_refused = !simulation->may_heal && is_older && !computer->process.is_running;
         /* A node that has joined has no vote until it has stored its first entry. */
         bool is_too_new =
             raft_of(computer) != NULL && computer->dir.joined != 0 && ledger_held(computer) == 0;

@@ -158,7 +158,10 @@ static bool is_current(struct computer *computer, uint64_t number,
 {
     struct cluster_status status;
     if (!computer_status(computer, &status) || status.has_gap || status.is_changing) return false;
-    if (computer->simulation->ledger != NULL && !is_healed(computer, &status)) return false;
+    /* A node whose clone has taken its place may have every event, but it follows nobody. */
+    bool follows = status.term == leader->term && status.leader[0] != '\0';
+    if (computer->simulation->ledger != NULL && (!follows || !is_healed(computer, &status)))
+        return false;
     return status.members_count == leader->members_count && status.voters == leader->voters &&
            computer->applied == number && computer->durable == number &&
            computer_has_all_files(computer);
