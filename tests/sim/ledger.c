@@ -369,6 +369,21 @@ static bool has_lost_new_id(const struct computer *computer)
     return false;
 }
 
+/* Does a node wait for this voter at a former address, because its disk is older than the move? */
+static bool is_move_forgotten(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (raft_of(other) == NULL || !node_is_in_doubt(other->node) ||
+            !simulation->ledger->lapses[i].is_open)
+            continue;
+        const struct neighbour *known = heartbeats_named(&other->node->heartbeats, computer->name);
+        if (known != NULL && strcmp(known->address, computer->address) != 0) return true;
+    }
+    return false;
+}
+
 /* A voter that has lost its data needs a leader, while another node waits to hear that voter. Its
  * request to heal ends the wait, unless healing is off or one of the two may be a clone. */
 static bool is_wait_unanswered(const struct simulation *simulation)
@@ -381,8 +396,10 @@ static bool is_wait_unanswered(const struct simulation *simulation)
         bool runs = raft_of(computer) != NULL && is_voter(computer) && !has_lost_new_id(computer);
         bool is_certain = runs && !node_is_in_doubt(computer->node);
         certain += is_certain;
-        silent += !runs && computer->is_odd;
-        is_deadlock = is_deadlock || (!is_certain && computer->has_moved);
+        bool is_silent = !runs && computer->is_odd;
+        silent += is_silent;
+        is_deadlock = is_deadlock || (!is_certain && computer->has_moved) ||
+                      (is_silent && is_move_forgotten(computer));
     }
     return is_deadlock && silent > 0 && 2 * certain <= simulation->ledger->voters_count;
 }
