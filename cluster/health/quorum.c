@@ -289,6 +289,25 @@ static struct slice missing_word(struct slice words, struct slice list)
     return words;
 }
 
+/* Also names the later members with the same problem, and returns them. */
+static members add_settings_problem(struct causes *causes, const struct cluster_status *cluster,
+                                    size_t place)
+{
+    const struct member_status *member = &cluster->members[place];
+    members named = 0;
+    LOCAL_BUF(others, QUORUM_CAUSES_MAX);
+    for (size_t i = place + 1; i < cluster->members_count; i++) {
+        const struct member_status *other = &cluster->members[i];
+        bool is_same = strcmp(other->settings.problem, member->settings.problem) == 0;
+        if (!is_same || other->state == MEMBER_AWAY) continue;
+        buf_printf(&others, "%s %s", named == 0 ? " The same goes for" : ",", other->name);
+        named |= bit(i);
+    }
+    add(causes, "%s %s%.*s%s", member->name, member->settings.problem, (int)others.len,
+        others.len > 0 ? others.at : "", others.len > 0 ? "." : "");
+    return named;
+}
+
 /* Names the first setting that differs. Does not count as a warning, either. */
 static void add_settings(struct causes *causes, const struct cluster_status *cluster)
 {
@@ -300,17 +319,7 @@ static void add_settings(struct causes *causes, const struct cluster_status *clu
         struct slice values = slice_from(member->settings.values);
         if (member->state == MEMBER_AWAY || (named & bit(i)) != 0) continue;
         if (member->settings.problem[0] != '\0') {
-            LOCAL_BUF(others, QUORUM_CAUSES_MAX);
-            for (size_t k = i + 1; k < cluster->members_count; k++) {
-                const struct member_status *other = &cluster->members[k];
-                bool is_same = strcmp(other->settings.problem, member->settings.problem) == 0;
-                if (!is_same || other->state == MEMBER_AWAY) continue;
-                buf_printf(&others, "%s %s", others.len == 0 ? " The same goes for" : ",",
-                           other->name);
-                named |= bit(k);
-            }
-            add(causes, "%s %s%.*s%s", member->name, member->settings.problem, (int)others.len,
-                others.len > 0 ? others.at : "", others.len > 0 ? "." : "");
+            named |= add_settings_problem(causes, cluster, i);
             continue; /* `config set` would not help */
         }
         if (values.len == 0 || word.len > 0) continue;

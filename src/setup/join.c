@@ -172,11 +172,12 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     bool can_start = has_joined && has_secret(config->node.secret_file, NULL);
     if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
         if (can_start) return 0;
-        if (has_joined)
+        if (has_joined) {
             return errmsg_fail(errmsg, ERR_CONFIG,
                                "%s does not know the member that made this token. Make a token on "
                                "another member, or move the directory away",
                                path);
+        }
         return errmsg_fail(
             errmsg, ERR_CONFIG,
             "%s belongs to a cluster already, and a join token needs an empty directory. "

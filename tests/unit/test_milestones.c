@@ -27,8 +27,10 @@ static struct { /* stands in for the store */
 } history;
 
 typedef bool (*row_fn)(void *owner, uint64_t number, struct slice bytes);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __wrap_event_reader_get(struct event_reader *reader, uint64_t number, struct event *event,
                             struct slice *bytes);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __wrap_event_reader_rows(struct event_reader *reader, uint64_t number, row_fn on_row,
                              void *owner);
 
