@@ -1,5 +1,5 @@
-// A page is drawn before app.js runs. Until then, this script leads keys to the message box, where
-// box.js finds their text. The attribute autofocus could open the keyboard of a phone.
+// A page is drawn before app.js runs. Until then, this script focuses the message box when the
+// user types. The autofocus attribute is not used, because it could open a phone's keyboard.
 import { isLost } from "./keys.js";
 
 /** @param {KeyboardEvent} event */

@@ -1,4 +1,4 @@
-// What a key means, on every keyboard layout.
+// Interprets key events on any keyboard layout.
 
 /** The key's Latin letter in lower case, or else its name. A layout with another alphabet reports
  * its own letters, so there the key's position counts. @param {KeyboardEvent} event */

@@ -196,7 +196,7 @@ test('a token brings back a member that has lost only the secret', limit, async 
   assert.deepEqual(await loseAndInvite(cluster.nodes[1], 'secret'), { hasNewId: false });
 });
 
-test('a member with a damaged secret is told why a token does not help', limit, async () => {
+test('serve reports why a token cannot restore a damaged secret', limit, async () => {
   const node = cluster.nodes[1], token = await invite(cluster.up.find(one => one !== node));
   const serve = given => run(['serve', ...node.options(['--cluster-join-token', given])]);
   const members = path.join(node.dataDir, 'MEMBERS');
