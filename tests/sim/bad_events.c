@@ -47,6 +47,7 @@ bool bad_events_flip(struct computer *victim, uint64_t number)
     data_dir_path(&victim->dir, "history/data.mdb", path, sizeof path);
     flip_in_file(path, shared_slice(bytes), draw(&simulation->schedule, 8 * bytes->len));
     shared_unref(bytes);
+    victim->last_bad_event = number;
     simulation->losses++;
     simulation->has_bad_events = victim->had_bad_event = victim->is_odd = true;
     return true;
@@ -109,6 +110,8 @@ bool bad_events_lack_a_copy(struct simulation *simulation)
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
         if (!computer->had_bad_event || computer->is_clone) continue;
+        uint64_t struck = computer->last_bad_event;
+        if (struck != 0 && !has_copy(simulation, struck)) return true;
         for (uint64_t number = 1; number <= computer->durable; number++)
             if (!has_copy(simulation, number)) return true;
     }
