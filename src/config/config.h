@@ -127,6 +127,7 @@ struct config {
         uint32_t delay_ms;
     } push;
     struct {
+        bool required;                 /* the node serves no open chat */
         bool plain_http;               /* passwords may come over an unencrypted network */
         char oidc_issuer[URL_MAX + 1]; /* empty: there is no OpenID provider */
         char oidc_former_issuer[URL_MAX + 1];

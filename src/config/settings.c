@@ -471,6 +471,9 @@ const struct setting settings[] = {
     {"push", "delay", "TIME", DURATION_AT(push.delay_ms, 0, 600000), .fallback = "10s",
      .sharing = SHARE_AT_ONCE,
      .help = "A message is pushed if it is still unread after this time."},
+    {"accounts", "required", "BOOL", SWITCH_AT(accounts.required), .fallback = "false",
+     .help = "Never serve a chat without accounts. A new chat switches them on, and logs the link "
+             "for its first administrator. An older one waits for `livetea accounts enable`."},
     {"accounts", "plain_http", "BOOL", SWITCH_AT(accounts.plain_http), .fallback = "false",
      .sharing = SHARE_AT_ONCE,
      .help =
