@@ -8,6 +8,7 @@
  *                (node_bootstrap.h);
  *              - with `join`, it asks the members until `livetea members add` or the issuer of
  *                its join token lets it in (membership.h, node_admit.h).
+ *              - with both, it begins as with `peers`, and joins if one of them has a cluster.
  *   commands   node_send passes a command to the leader, and repeats it if the leader changes or
  *              does not answer (forward.h). on_response follows when this node has applied it, or
  *              when it was rejected (requests.h).

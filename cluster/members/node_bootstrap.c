@@ -68,10 +68,16 @@ static int take_founders(struct node *node, struct errmsg *errmsg)
     return errmsg_fail(errmsg, ERR_CONFIG, "peers does not name this node, %s", options->name);
 }
 
+static bool may_join(const struct node *node)
+{
+    return node->options.join != NULL && node->options.join[0] != '\0';
+}
+
 static bool must_join(const struct node *node)
 {
-    const char *join = node->options.join;
-    return node->options.peers_count == 0 && join != NULL && join[0] != '\0';
+    enum data_dir_state state = node->options.dir->state;
+    bool may_found = state == DATA_DIR_EMPTY || state == DATA_DIR_FORMING;
+    return may_join(node) && (node->options.peers_count == 0 || !may_found);
 }
 
 static int take_part(struct node *node, struct errmsg *errmsg)
@@ -293,6 +299,18 @@ static void mark_forming(struct node *node)
         boot_file_begin(node->options.dir->path, node->id, node->options.boot_id);
 }
 
+bool node_bootstrap_join_instead(struct node *node)
+{
+    struct data_dir *dir = node->options.dir;
+    struct errmsg errmsg;
+    if (!may_join(node)) return false;
+    dir->raft_id = 0;
+    memset(dir->cluster, 0, sizeof dir->cluster);
+    if (make_identity(node, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
+    node_restart(node);
+    return true;
+}
+
 void node_bootstrap_too_late(const struct node *node, const char *formed)
 {
     node_fatal_data(
@@ -324,7 +342,7 @@ bool node_bootstrap_step(struct node *node)
         step = bootstrap_decide(dir->state, others, node->heartbeats.count, &waits_for);
     }
     /* To heal, the node needs a response from that member (node_rejoin.h). */
-    if (step == BOOTSTRAP_TOO_LATE && !node->options.may_heal)
+    if (step == BOOTSTRAP_TOO_LATE && !node->options.may_heal && !may_join(node))
         node_bootstrap_too_late(node, waits_for);
     if (step != BOOTSTRAP_NOW) return false;
     if (node_bind_store(node, &errmsg) != 0) node_fatal(node, 1, "%s", errmsg.text);
@@ -334,6 +352,11 @@ bool node_bootstrap_step(struct node *node)
 void node_bootstrap_start(struct node *node)
 {
     node_enter(node, NODE_FORMING);
+    if (node->founding.founders_count > 1) {
+        log_info("this node has no cluster yet",
+                 "note=\"a new one is founded only when all %zu peers are present and empty\"",
+                 node->founding.founders_count);
+    }
     for (size_t i = 0; i < node->founding.founders_count; i++) {
         char address[SELF_SIZE];
         const struct peer *founder = &node->founding.founders[i];

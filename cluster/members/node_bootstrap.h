@@ -64,6 +64,9 @@ int node_forget_beginning(struct node *node, struct errmsg *errmsg);
 void node_bootstrap_start(struct node *node);
 /* Returns true once the founders agree, so that raft can begin. */
 bool node_bootstrap_step(struct node *node);
+/* Call it when an empty founder finds that a cluster exists. If it also has cluster.join, it starts
+ * again, and asks to be let in. Returns true if so. */
+bool node_bootstrap_join_instead(struct node *node);
 /* Ends the process: `formed` is a member of the cluster that this node wants to form. */
 void node_bootstrap_too_late(const struct node *node, const char *formed);
 /* Asks the founders for their state from time to time. */

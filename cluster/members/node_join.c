@@ -335,6 +335,7 @@ static void on_response_forming(struct node *node, const char *where,
     /* The cluster has just been formed, and may need this node's vote for its first leader. So it
      * begins as the other founders do, and not with an empty log. */
     bool is_first_list = response->index == 1 && !cluster_id_is_set(node->founding.dropped_plan);
+    if (response->index > 0 && !had_agreed && node_bootstrap_join_instead(node)) return;
     if (!is_member) {
         compare_plans(node, where, response);
     } else if (had_agreed && is_first_list && node_bootstrap_heard(node, where, DATA_DIR_FORMED)) {

@@ -183,6 +183,7 @@ static void derive_cluster(struct load *load)
         if (strcmp(config->cluster.peers[i].name, config->node.name) == 0)
             self = &config->cluster.peers[i];
     }
+    if (self == NULL && config->cluster.join[0] != '\0') config->cluster.peers_count = 0;
     if (config->cluster.peers_count > 0 && self == NULL) {
         char problem[128];
         snprintf(problem, sizeof problem, "this node, %s, is not among them", config->node.name);
@@ -259,7 +260,8 @@ static void check_cluster(struct load *load)
     struct errmsg errmsg;
     if (peers_parse(members, &members_count, slice_from(config->cluster.join), &errmsg) != 0)
         report_peers(load, "join", &errmsg);
-    if (config->cluster.join[0] != '\0' && config->cluster.peers_count > 0)
+    /* An only founder waits for nobody, so it would never join. */
+    if (config->cluster.join[0] != '\0' && config->cluster.peers_count == 1)
         load_report(load, "cluster", "join",
                     "a node either founds the cluster (peers) or joins it later (join)");
     if (config->cluster.join_token[0] != '\0' && config->cluster.peers_count > 0)

@@ -400,7 +400,8 @@ const struct setting settings[] = {
      .derived = "off",
      .help = "Some members of the cluster that this new node should join, written as in peers. The "
              "node waits until `livetea members add` admits it. It reads this only at its first "
-             "start."},
+             "start. With cluster.peers too, it joins if it is not among the peers, or if one of "
+             "them has a cluster already."},
     {"cluster", "join_token", "TOKEN", TEXT_AT(cluster.join_token), .check = token_problem,
      .derived = "off",
      .help = "A token from `livetea members invite`. At its first start, a new node uses it to get "
