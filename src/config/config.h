@@ -35,7 +35,7 @@ enum {
     CONFIG_HEADER_MAX = 64,
     CONFIG_CLUSTER_NAME_MAX = 40,
     CONFIG_FILE_BYTES_MAX = 64 * 1024,
-    CONFIG_SETTINGS_MAX = 72,
+    CONFIG_SETTINGS_MAX = 80,
     HTTP_THREADS_MAX = 16,
 };
 
@@ -60,6 +60,8 @@ struct config_input { /* lives as long as the process */
     char *const *environment; /* like environ */
     const char *file;         /* in place of -c FILE; may be NULL */
 };
+
+enum backup_files { BACKUP_FILES_COPY, BACKUP_FILES_IN_PLACE };
 
 struct config {
     struct {
@@ -147,6 +149,8 @@ struct config {
     struct { /* for `livetea nightly-backup` */
         char dir[CONFIG_PATH_MAX + 1];
         char command[CONFIG_LIST_MAX + 1]; /* empty: none */
+        uint32_t every_ms;
+        int files; /* enum backup_files */
     } backup;
     struct {
         int level;                           /* enum log_level */

@@ -525,7 +525,15 @@ const struct setting settings[] = {
      .help = "The folder for this machine's nightly backups. Its parent must exist."},
     {"backup", "command", "TEXT", TEXT_AT(backup.command), .is_prose = true, .derived = "none",
      .help = "A shell command that copies the backups to another place. Root runs it in backup.dir "
-             "after each nightly backup."},
+             "after each scheduled backup. In a container, the node's user does."},
+    {"backup", "every", "TIME", DURATION_AT(backup.every_ms, 60000, 24 * 3600000),
+     .fallback = "24h",
+     .help = "The time between two scheduled backups. With 24h, systemd makes them at night. A "
+             "change applies from the next backup on."},
+    {"backup", "files", "WORD", AT(SETTING_CHOICE, backup.files), .choices = {"copy", "in_place"},
+     .fallback = "copy",
+     .help = "With in_place, backup.dir gets no second copy of the node's uploaded files. Then "
+             "backup.command must copy the folder that $BACKUP_FILES names."},
     {"log", "level", "WORD", AT(SETTING_CHOICE, log.level),
      .choices = {"error", "warn", "info", "debug"}, .fallback = "info",
      .help = "How much the node logs. It reads this setting again at SIGHUP."},
