@@ -4,6 +4,7 @@ set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
     OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 
 install(TARGETS livetea RUNTIME)
+install(PROGRAMS deploy/livetea-restic TYPE BIN)
 install(FILES deploy/livetea.service deploy/livetea-backup.service deploy/livetea-backup.timer
     deploy/livetea-caddy.service DESTINATION lib/systemd/system)
 install(FILES deploy/livetea.sysusers DESTINATION lib/sysusers.d RENAME livetea.conf)
@@ -43,7 +44,9 @@ add_custom_command(
     WORKING_DIRECTORY ${manual}
     DEPENDS livetea_manual CHANGELOG.md ${manual}/changelog.Debian VERBATIM)
 add_custom_target(livetea_manuals ALL DEPENDS ${manual}/livetea.1.gz)
-install(FILES ${manual}/livetea.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+file(CREATE_LINK livetea.1.gz ${manual}/livetea-restic.1.gz SYMBOLIC)
+install(FILES ${manual}/livetea.1.gz ${manual}/livetea-restic.1.gz
+    DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${manual}/livetea.conf.5.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man5)
 install(FILES ${manual}/livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
 install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
@@ -86,7 +89,7 @@ set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, iproute2, tzdata, systemd-sta
 # Any Debian revision of the tested libraft will do, but no other version: docs/decisions/0002.
 set(CPACK_DEBIAN_PACKAGE_BREAKS
     "libraft0 (<< ${LIVETEA_RAFT_TESTED}), libraft0 (>= ${LIVETEA_RAFT_TESTED}.0~)")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "caddy (>= 2.6)")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "caddy (>= 2.6), restic")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_SOURCE_DIR}/cmake/NeedShlibdeps.cmake)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

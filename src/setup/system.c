@@ -185,6 +185,7 @@ bool setup_install(struct setup *setup)
     bool is_done =
         must_run(setup, "install -d /usr/local/bin /var/backups " UNITS " " USERS) &&
         setup_put(setup, PROGRAM, buf_slice(&program), RUN_BY_ALL) &&
+        setup_put(setup, PROGRAM "-restic", setup_built_in("livetea-restic"), RUN_BY_ALL) &&
         setup_put(setup, USERS "/livetea.conf", setup_built_in("livetea.sysusers"), READ_BY_ALL) &&
         must_run(setup, "systemd-sysusers " USERS "/livetea.conf");
     for (const struct setup_file *file = setup_files; is_done && file->name != NULL; file++)
