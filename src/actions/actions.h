@@ -21,7 +21,10 @@ extern const struct action action_set_notifications, action_prepare_push, action
 /* managing.c: for administrators */
 extern const struct action action_enable, action_add, action_set_role, action_deactivate,
     action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
-    action_add_bot, action_remove_bot, action_remove_picture, action_name_team, action_invite_team;
+    action_add_bot, action_remove_bot, action_remove_picture, action_name_team, action_invite_team,
+    action_make_logged_link, action_end_logged_links;
+/* Is it an unused link from action_make_logged_link? */
+bool is_logged_link(const struct credential *link, const struct token_keys *keys);
 /* The same two for bots, but also in an open cluster. */
 extern const struct action action_add_program, action_remove_program;
 /* following.c */

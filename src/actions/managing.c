@@ -2,6 +2,7 @@
 #include "actions/actions.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/token.h"
 
 enum {
     DAY_S = 24 * 3600,
@@ -26,12 +27,14 @@ static enum role role_of(const struct task *task)
 
 /* ---- invitations ---- */
 
-static void add_invitation(struct task *task, enum role role, uint64_t uses, uint64_t seconds)
+static struct credential *add_invitation(struct task *task, enum role role, uint64_t uses,
+                                         uint64_t seconds)
 {
     struct credential *invitation = task_add_credential(task, EVENT_INVITATION_MADE);
     invitation->role = role;
     invitation->uses_left = (uint32_t)uses;
     invitation->ends_ms = in_seconds(task, seconds);
+    return invitation;
 }
 
 static void plan_invite(struct task *task)
@@ -83,14 +86,60 @@ static void add_lobby(struct task *task)
     task_add_in(task, EVENT_ROOM_DEFAULT_SET, lobby, slice_of("yes"));
 }
 
+/* A link for the log has a secret that follows from the cluster's. So every leader can tell it from
+ * the links that commands have printed, which must keep working. Sets the link's digest. */
+static void derive_secret(uint8_t secret[CREDENTIAL_SECRET_SIZE], struct credential *link,
+                          const struct token_keys *keys)
+{
+    uint8_t code[SHA256_SIZE];
+    LOCAL_BUF(label, 64);
+    buf_printf(&label, "logged link %lld", (long long)link->ends_ms);
+    crypto_hmac(code, keys->secrets[0], (struct slice[]){buf_slice(&label)}, 1);
+    memcpy(secret, code, CREDENTIAL_SECRET_SIZE);
+    crypto_sha256(link->digest, (struct slice[]){slice_make(secret, CREDENTIAL_SECRET_SIZE)}, 1);
+}
+
+static bool is_admin_link(const struct credential *link)
+{
+    return link->kind == CREDENTIAL_INVITATION && link->role == ROLE_ADMIN && link->uses_left > 0;
+}
+
+bool is_logged_link(const struct credential *link, const struct token_keys *keys)
+{
+    uint8_t secret[CREDENTIAL_SECRET_SIZE];
+    struct credential derived = *link;
+    if (!is_admin_link(link)) return false;
+    derive_secret(secret, &derived, keys);
+    return memcmp(derived.digest, link->digest, SHA256_SIZE) == 0;
+}
+
+/* Revokes the actor's links for administrators that may lie in logs: with "replace", all. */
+static void plan_end_links(struct task *task)
+{
+    const struct account *owner = accounts_find(task->tables.accounts, &task->account);
+    bool ends_all = params_flag(&task->params, "replace");
+    for (size_t i = 0; owner != NULL && i < owner->credentials_count; i++) {
+        const struct credential *link = &owner->credentials[i];
+        bool ends = ends_all ? is_admin_link(link) : is_logged_link(link, task->tables.keys);
+        if (!ends || task->steps_count == TASK_STEPS_MAX) continue;
+        struct task_step *step = task_add(task, EVENT_CREDENTIAL_ENDED);
+        step->body.number = link->number;
+        step->may_be_done = true;
+    }
+}
+
 /* Can be repeated, and makes a new link each time. */
 static void plan_enable(struct task *task)
 {
-    if (!accounts_enabled(task->tables.accounts)) {
-        task_add(task, EVENT_ACCOUNTS_ENABLED);
-        add_lobby(task);
-    }
-    add_invitation(task, ROLE_ADMIN, 1, INVITATION_DEFAULT_S);
+    const struct account *owner = accounts_operator(task->tables.accounts);
+    bool is_for_log = task->action == &action_make_logged_link;
+    if (owner == NULL) task_add(task, EVENT_ACCOUNTS_ENABLED)->may_be_done = true;
+    /* An earlier leader may have died after the first step. */
+    if (owner == NULL || (is_for_log && owner->credentials_count == 0)) add_lobby(task);
+    if (is_for_log || params_flag(&task->params, "replace")) plan_end_links(task);
+    if (task->steps_count == TASK_STEPS_MAX) return; /* the caller repeats it, to revoke the rest */
+    struct credential *link = add_invitation(task, ROLE_ADMIN, 1, INVITATION_DEFAULT_S);
+    if (is_for_log) derive_secret(task->secret, link, task->tables.keys);
 }
 
 /* ---- people ---- */
@@ -227,7 +276,10 @@ static void plan_remove_bot(struct task *task)
 #define COUNT_FIELD(name, max) \
     name, .type = FIELD_NUMBER, .least = 1, .most = (max), .code = "invalid_number"
 
-const struct action action_enable = {.access = ACTION_ADMIN, .plan = plan_enable};
+const struct action action_enable = {
+    .access = ACTION_ADMIN, .fields = FIELDS({"replace", .type = FIELD_FLAG}), .plan = plan_enable};
+const struct action action_make_logged_link = {.access = ACTION_ADMIN, .plan = plan_enable};
+const struct action action_end_logged_links = {.access = ACTION_ADMIN, .plan = plan_end_links};
 const struct action action_add = {
     .access = ACTION_ADMIN,
     .fields = FIELDS({.name = "login"}, {.name = "name"}, {.name = "password"}, {ROLE_FIELD}),

@@ -6,6 +6,7 @@
 #include "api/input.h"
 #include "base/ip.h"
 #include "base/json.h"
+#include "base/log.h"
 
 /* ---- the client ---- */
 
@@ -33,7 +34,7 @@ static void name_client(char out[CLIENT_MAX + 1], struct slice agent)
         snprintf(out, CLIENT_MAX + 1, "%s", browser == NULL ? "A program" : browser);
 }
 
-bool acting_takes_passwords(const struct request_context *ctx, const struct http_request *request)
+static bool takes_passwords(const struct request_context *ctx, const struct http_request *request)
 {
     const struct config *config = ctx->thread->config;
     struct sockaddr_storage there, here;
@@ -42,9 +43,30 @@ bool acting_takes_passwords(const struct request_context *ctx, const struct http
     if (config->http.behind_proxy && scheme.len > 0) return slice_starts(scheme, slice_of("https"));
     if (config->http.behind_proxy && http_header_is_there(request, "X-Forwarded-For"))
         return config_is_secure(ctx->thread->config);
+    /* A browser at "localhost" is on a container's host, though it comes from a bridge's address. */
+    char url[URL_MAX + 1];
+    if (origin_by_local_name(url, config->http.public_url, origin_local_name(request->host)) &&
+        !trusted_networks_is_forwarded(request))
+        return true;
     return ctx->conn != NULL && conn_ends(ctx->conn, &there, &here) &&
            (ip_is_loopback((struct sockaddr *)&there) ||
             ip_equal((struct sockaddr *)&there, (struct sockaddr *)&here));
+}
+
+const char *acting_needs_tls(const struct request_context *ctx, const struct http_request *request)
+{
+    const struct config *config = ctx->thread->config;
+    if (takes_passwords(ctx, request)) return NULL;
+    if (config->http.behind_proxy || !trusted_networks_is_forwarded(request)) {
+        return "This connection is not encrypted, so others could read your password. An "
+               "administrator must set up HTTPS, or allow this with the setting "
+               "accounts.plain_http.";
+    }
+    log_warn("passwords are refused through a proxy", "hint=\"%s\"",
+             "if the proxy is yours and has HTTPS, set http.behind_proxy");
+    return "This server cannot tell whether your connection to its proxy is encrypted. If the "
+           "proxy "
+           "has HTTPS, an administrator must turn on the setting http.behind_proxy.";
 }
 
 struct task *acting_new(const struct request_context *ctx, const struct http_request *request)
@@ -64,8 +86,9 @@ void acting_start(struct request_context *ctx, const struct http_request *reques
     struct task_client client = {.caller = &ctx->caller,
                                  .conn = &ctx->conn,
                                  .services = ctx->api->services,
-                                 .known = http_cookie_get(request, COOKIE_KNOWN),
-                                 .is_secure = acting_takes_passwords(ctx, request)};
+                                 .known = http_cookie_get(request, COOKIE_KNOWN)};
+    if (task->action != NULL && task->action->has_password)
+        client.needs_tls = acting_needs_tls(ctx, request);
     tasks_start(ctx->thread, task, &client, on_done);
 }
 

@@ -18,5 +18,5 @@ struct task *acting_new(const struct request_context *ctx, const struct http_req
 /* `on_done` must call context_update before it reads the tables. */
 void acting_start(struct request_context *ctx, const struct http_request *request,
                   struct task *task, task_done *on_done);
-/* May passwords come the way of this request? */
-bool acting_takes_passwords(const struct request_context *ctx, const struct http_request *request);
+/* Returns why passwords may not come the way of this request, or NULL if they may. */
+const char *acting_needs_tls(const struct request_context *ctx, const struct http_request *request);

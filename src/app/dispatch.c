@@ -240,6 +240,29 @@ static void reject_as_old(struct request_context *ctx, const struct http_request
     context_error(ctx, 503, "catching_up", "This node's data is out of date. Try another node.");
 }
 
+/* Until the accounts of accounts.required are on, only probes and the operator get through. */
+static bool needs_accounts(const struct request_context *ctx)
+{
+    enum route_access access = handlers[ctx->route].access;
+    if (!web_thread_lacks_accounts(ctx->thread)) return false;
+    if (access == FOR_FEED) return ctx->caller.has_token; /* a bot's */
+    return ctx->caller.principal.kind != PRINCIPAL_OPERATOR && access != FOR_PROBES &&
+           access != FOR_MONITORS && access != FOR_TRUSTED &&
+           handlers[ctx->route].handler != handle_asset;
+}
+
+static void reject_as_closed(struct request_context *ctx, const struct http_request *request)
+{
+    const char *why = "This chat is closed until it has accounts. If you run its server, switch "
+                      "them on with the command 'livetea accounts enable'.";
+    bool is_page = !is_api(request) && !is_for_tools((int)ctx->route);
+    if (is_page ? site_is_closed(ctx, request) : access_is_old(ctx)) return;
+    if (is_page)
+        site_respond_unavailable(ctx, request, why);
+    else
+        context_error(ctx, 503, "accounts_required", "%s", why);
+}
+
 static void wait_for_events(struct request_context *ctx, const struct http_request *request);
 
 static void dispatch(struct request_context *ctx, const struct http_request *received)
@@ -285,7 +308,9 @@ static void dispatch(struct request_context *ctx, const struct http_request *rec
             site_not_found(ctx, request->path);
         return;
     }
-    if (!find_room(ctx, route))
+    if (needs_accounts(ctx))
+        reject_as_closed(ctx, request);
+    else if (!find_room(ctx, route))
         wait_for_events(ctx, received);
     else if (handlers[route->id].handler != NULL)
         handlers[route->id].handler(ctx, request);
@@ -306,7 +331,9 @@ static void on_events(void *owner, int status)
     else if (is_api(request))
         rejection_outdated(ctx, status);
     else
-        site_respond_behind(ctx, request);
+        site_respond_unavailable(ctx, request,
+                                 "This node cannot reach the others, and may not know your "
+                                 "session, your link or this room yet.");
     mem_free(request);
 }
 
@@ -401,6 +428,7 @@ static int on_upgrade(void *owner, struct conn *conn, const struct http_request 
     uint8_t csrf[16];
     struct session named;
     update_origins(api); /* this may be the first request since the members changed */
+    if (web_thread_lacks_accounts(api->thread)) return 503;
     int status = check_upgrade_token(api->thread, request);
     if (status == 0) status = site_upgrade(api, conn, request, csrf);
     if (status != 0) return status;

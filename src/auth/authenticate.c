@@ -344,7 +344,7 @@ static bool find_feed_reader(const struct auth *auth, const struct auth_request 
     if (!find_trusted(auth, request, caller, error)) return false;
     if (is_named || caller->has_token || caller->principal.kind == PRINCIPAL_OPERATOR) return true;
     caller->needs_open_cluster = true;
-    return !accounts_enabled(request->directory.accounts) ||
+    return !(accounts_enabled(request->directory.accounts) || auth->config->accounts.required) ||
            not_admin(error, "unauthorized",
                      "This needs a token, or an address in the node's http.inside.");
 }

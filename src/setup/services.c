@@ -1,6 +1,5 @@
 /* Starts the node, Caddy and the backup once the settings are written, and keeps the site
  * current. */
-#include <inttypes.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
@@ -79,34 +78,6 @@ static bool is_accounts_off(const struct client_response *response)
     return client_response_is(response, "accounts_off");
 }
 
-static bool ask(struct setup *setup, const char *method, const char *path,
-                struct client_response *response)
-{
-    struct admin_call call = {
-        .method = method, .path = slice_from(path), .is_expected = is_accounts_off};
-    return admin_call(&setup->admin, &call, response) == 0;
-}
-
-/* Links of earlier runs may lie in logs. */
-static bool revoke_links(struct setup *setup)
-{
-    LOCAL_RESPONSE(list);
-    if (!ask(setup, "GET", "/api/invitations", &list)) return false;
-    const struct json *items = json_get(list.json, "invitations");
-    for (size_t i = 0; i < json_count(items); i++) {
-        const struct json *item = json_at(items, i);
-        char path[64];
-        int64_t id;
-        if (!slice_is(json_text(item, "role"), "admin")) continue;
-        if (!json_to_i64(json_get(item, "id"), &id)) continue;
-        snprintf(path, sizeof path, "/api/invitations/%" PRId64, id);
-        setup_step(setup, "revoke an earlier administrator's link");
-        LOCAL_RESPONSE(ignored);
-        if (!ask(setup, "DELETE", path, &ignored)) return false;
-    }
-    return true;
-}
-
 static bool has_unclaimed(const struct json *people)
 {
     for (size_t i = 0; i < json_count(people); i++) {
@@ -117,17 +88,23 @@ static bool has_unclaimed(const struct json *people)
 }
 
 /* Comes before Caddy's site, so that strangers never reach an open chat. Adds a link for an
- * administrator until the first person has joined. */
+ * administrator until the first person has joined. It replaces earlier ones, which may lie in logs. */
 static bool enable_accounts(struct setup *setup, struct buf *link)
 {
     LOCAL_RESPONSE(response);
-    if (admin_open(&setup->admin) != 0 || !ask(setup, "GET", "/api/accounts", &response))
+    struct admin_call list = {
+        .method = "GET", .path = slice_of("/api/accounts"), .is_expected = is_accounts_off};
+    struct admin_call enable = {.method = "POST",
+                                .path = slice_of("/api/accounts/enable"),
+                                .body = slice_of("{\"replace\":true}")};
+    if (admin_open(&setup->admin) != 0 || admin_call(&setup->admin, &list, &response) != 0)
         return false;
     setup->has_unclaimed = has_unclaimed(json_get(response.json, "accounts"));
     if (json_count(json_get(response.json, "accounts")) > 0) return true;
-    if (!revoke_links(setup)) return false;
     setup_step(setup, "switch accounts on");
-    if (!ask(setup, "POST", "/api/accounts/enable", &response)) return false;
+    do {
+        if (admin_call(&setup->admin, &enable, &response) != 0) return false;
+    } while (json_flag(response.json, "done")); /* it has only revoked links */
     text_add_plain(link, json_text(response.json, "url"));
     return true;
 }

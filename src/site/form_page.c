@@ -43,7 +43,8 @@ struct form_page *form_page_new(struct request_context *ctx, const struct http_r
     page->view.csrf = form_page_keep(page);
     if (config->accounts.oidc_issuer[0] != '\0')
         page->view.provider = slice_from(config->accounts.oidc_name);
-    if (!acting_takes_passwords(ctx, request)) page->view.needs_tls = slice_from(tasks_need_tls);
+    const char *needs_tls = acting_needs_tls(ctx, request);
+    if (needs_tls != NULL) page->view.needs_tls = slice_from(needs_tls);
     return page;
 }
 

@@ -262,6 +262,8 @@ static void respond_unavailable(struct request_context *ctx, const char *local_n
     context_add_wait(ctx, 0);
     if (!is_form) buf_add(&ctx->headers, slice_of("Refresh: 2\r\n"));
     const struct overview *overview = site->thread->overview;
+    /* The other nodes of a closed chat are closed too, or must not be shown to strangers. */
+    if (site_is_open(ctx) && web_thread_lacks_accounts(site->thread)) overview = NULL;
     struct shared *local = overview == NULL ? NULL : overview_at(overview, local_name);
     pages_unavailable(&site->html, buf_slice(&words), local == NULL ? NULL : overview_of(local),
                       path);
@@ -269,12 +271,10 @@ static void respond_unavailable(struct request_context *ctx, const char *local_n
     respond_plain(ctx, 503, slice_of("Unavailable"));
 }
 
-void site_respond_behind(struct request_context *ctx, const struct http_request *request)
+void site_respond_unavailable(struct request_context *ctx, const struct http_request *request,
+                              const char *why)
 {
-    respond_unavailable(
-        ctx, origin_local_name(request->host), request->path,
-        slice_of("This node cannot reach the others, and may not know your session, your link or "
-                 "this room yet."));
+    respond_unavailable(ctx, origin_local_name(request->host), request->path, slice_from(why));
 }
 
 bool site_is_open(const struct request_context *ctx)

@@ -23,8 +23,9 @@ void site_respond_manifest(struct request_context *ctx);
 
 /* Redirects to the sign-in page, which leads back here. */
 void site_send_to_sign_in(struct request_context *ctx, const struct http_request *request);
-/* Responds with 503, because this node cannot tell whether the browser's session is valid. */
-void site_respond_behind(struct request_context *ctx, const struct http_request *request);
+/* Responds with 503, and a page that reloads by itself. */
+void site_respond_unavailable(struct request_context *ctx, const struct http_request *request,
+                              const char *why);
 
 /* Is this node ready for new visitors? */
 bool site_is_open(const struct request_context *ctx);

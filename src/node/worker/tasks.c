@@ -9,10 +9,6 @@
 #include "node/sign_in_services.h"
 #include "node/worker/submit.h"
 
-const char tasks_need_tls[] =
-    "This connection is not encrypted, so others could read your password. An administrator must "
-    "set up HTTPS, or allow this with the setting accounts.plain_http.";
-
 struct run { /* a task that is under way */
     struct task *task;
     struct web_thread *thread;
@@ -147,8 +143,9 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     }
     run->steps_done++;
     /* The leader has the other command's event, but this node may not have it yet. */
-    if (step->may_be_done && (rejection == CHAT_ROOM_EXISTS || rejection == CHAT_PUSH_KEY_EXISTS ||
-                              rejection == CHAT_NO_CREDENTIAL)) {
+    if (step->may_be_done &&
+        (rejection == CHAT_ROOM_EXISTS || rejection == CHAT_PUSH_KEY_EXISTS ||
+         rejection == CHAT_NO_CREDENTIAL || rejection == CHAT_ACCOUNT_EXISTS)) {
         web_thread_barrier(run->thread, on_overtaken, run);
         return;
     }
@@ -297,7 +294,8 @@ static bool admit_password(struct run *run)
 {
     struct task *task = run->task;
     struct sign_in_services *services = run->client.services;
-    if (!run->client.is_secure) return task_fail(task, 403, "needs_tls", NULL, tasks_need_tls);
+    if (run->client.needs_tls != NULL)
+        return task_fail(task, 403, "needs_tls", NULL, run->client.needs_tls);
     struct guesser guesser = guesser_of(run);
     bool is_admin = task->action->access == ACTION_ADMIN;
     run->has_place = job_thread_reserve(services->passwords, guesser.is_known || is_admin);

@@ -21,7 +21,7 @@ struct task_client { /* of an HTTP request; the pointers must stay valid until t
     struct conn *const *conn;    /* points to NULL after the client has left */
     struct sign_in_services *services;
     struct slice known; /* the cookie of a browser that has signed in before; read at the start */
-    bool is_secure;     /* its connection may carry passwords */
+    const char *needs_tls; /* why its connection may not carry passwords, or NULL */
 };
 
 /* Gets the task with its outcome, in a later turn of the loop. The task is freed afterwards. */
@@ -34,5 +34,3 @@ void tasks_start(struct web_thread *thread, struct task *task, const struct task
  * task does not wait for newer events. The action must not take a password or count messages. */
 void tasks_run(struct web_thread *thread, const struct principal *principal,
                const struct deed *deed, task_done *on_done, void *owner);
-
-extern const char tasks_need_tls[]; /* why a password is refused */

@@ -26,6 +26,7 @@
 #include "node/loop_delay.h"
 #include "node/thread_messages.h"
 #include "node/worker/background.h"
+#include "node/worker/first_admin.h"
 #include "web/conn.h"
 #include "web/gzip.h"
 
@@ -52,6 +53,7 @@ struct web_thread {
     struct rooms *rooms;
     struct viewers *viewers;
     struct sweeper *sweeper; /* NULL except in the first thread */
+    struct first_admin first_admin;
     struct web_counters counters;
     /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */
     struct report *report;
@@ -137,6 +139,11 @@ struct directory web_thread_directory(const struct web_thread *thread);
 static inline uint64_t web_thread_known(const struct web_thread *thread)
 {
     return thread->applied > thread->accounts_number ? thread->applied : thread->accounts_number;
+}
+/* If so, the node serves only probes and the operator. */
+static inline bool web_thread_lacks_accounts(const struct web_thread *thread)
+{
+    return thread->config->accounts.required && !accounts_enabled(thread->accounts);
 }
 /* Calls room_access_new with the thread's newest tables. */
 static inline struct room_access *web_thread_room(const struct web_thread *thread,

@@ -1,0 +1,80 @@
+#include "node/worker/first_admin.h"
+
+#include "actions/actions.h"
+#include "base/clock.h"
+#include "base/log.h"
+#include "node/worker/tasks.h"
+
+enum { PAUSE_MS = 1000 };
+
+static bool has_role(const struct accounts *accounts, enum role role)
+{
+    for (size_t i = 0; i < accounts_count(accounts); i++)
+        if (accounts_at(accounts, i)->role == role) return true;
+    return false;
+}
+
+static bool has_people(const struct accounts *accounts)
+{
+    return has_role(accounts, ROLE_MEMBER) || has_role(accounts, ROLE_ADMIN);
+}
+
+static bool needs_link(const struct web_thread *thread)
+{
+    if (!thread->config->accounts.required || has_people(thread->accounts)) return false;
+    if (!accounts_enabled(thread->accounts)) return web_thread_known(thread) == 0;
+    const struct credential *link =
+        account_credential(accounts_operator(thread->accounts), thread->first_admin.link);
+    return link == NULL || link->ends_ms <= clock_wall_ms();
+}
+
+/* Returns NULL if nothing is due. An administrator may have come in without the logged link. */
+static const struct action *due_action(const struct web_thread *thread)
+{
+    if (!thread->report->cluster.is_leader || !thread->report->ready) return NULL;
+    if (needs_link(thread)) return &action_make_logged_link;
+    const struct account *owner = accounts_operator(thread->accounts);
+    for (size_t i = 0; owner != NULL && i < owner->credentials_count; i++) {
+        if (is_logged_link(&owner->credentials[i], &thread->keys))
+            return has_role(thread->accounts, ROLE_ADMIN) ? &action_end_logged_links : NULL;
+    }
+    return NULL;
+}
+
+static void on_done(const struct task *task)
+{
+    struct web_thread *thread = task->owner;
+    thread->first_admin.is_busy = false;
+    if (task->credential.number == 0 || has_people(thread->accounts)) return;
+    thread->first_admin.link = task->credential.number;
+    LOCAL_BUF(url, 2 * (size_t)URL_MAX);
+    task_add_link(&url, task);
+    log_line(log_enabled(LOG_WARN) ? LOG_WARN : LOG_ERROR,
+             "open this link to become the first administrator", "url=%.*s", (int)url.len, url.at);
+}
+
+/* Only after a barrier is this node's history that of the cluster. */
+static void on_barrier(void *owner, int status)
+{
+    struct web_thread *thread = owner;
+    struct principal principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    struct deed deed = {.action = status == 0 && !thread->is_draining ? due_action(thread) : NULL};
+    thread->first_admin.is_busy = deed.action != NULL;
+    if (deed.action != NULL) tasks_run(thread, &principal, &deed, on_done, thread);
+}
+
+void first_admin_look(struct web_thread *thread)
+{
+    struct first_admin *state = &thread->first_admin;
+    if (!state->has_warned && web_thread_lacks_accounts(thread) && thread->report->ready &&
+        thread->report->events > 0) {
+        log_error("the chat is closed, because accounts.required is set", "hint=\"%s\"",
+                  "run `livetea accounts enable`, or remove the setting");
+        state->has_warned = true;
+    }
+    if (state->is_busy || thread->is_draining || clock_ms() < state->next_ms) return;
+    if (due_action(thread) == NULL) return;
+    state->is_busy = true;
+    state->next_ms = clock_ms() + PAUSE_MS;
+    web_thread_barrier(thread, on_barrier, thread);
+}
