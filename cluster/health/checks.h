@@ -31,7 +31,9 @@
     X(CHECK_COPY, "copy_failed", "backup.command has failed on",                          \
       "see journalctl -u livetea-backup there")                                           \
     X(CHECK_BACKUP_OLD, "backup_old", "No nightly backup has finished for over a day on", \
-      "see systemctl status livetea-backup.timer there")
+      "see systemctl status livetea-backup.timer there")                                  \
+    X(CHECK_FIREWALL, "firewall", "Port 443 of another machine cannot be reached from",   \
+      "journalctl -u livetea-caddy there names the machine")
 
 #define CHECK_ENUM(constant, name, before, after) constant,
 enum check { CHECK_TABLE(CHECK_ENUM) CHECKS };
@@ -42,6 +44,7 @@ extern const char *const check_names[CHECKS];
 #define CHECK_BIT(check)  (UINT32_C(1) << (check))
 #define CHECK_HTTPS_FILE  "check-https"
 #define CHECK_BACKUP_FILE "check-backup"
+#define CHECK_EVERY_FILE  "backup-every" /* the milliseconds between two rounds of backups */
 
 /* Replaces the file, or only renews its time. Does nothing in a directory without a chat's data.
  * Returns false, with errno, if it cannot. */
