@@ -12,6 +12,7 @@
 
 #include "app/serve.h"
 #include "base/mem.h"
+#include "base/platform.h"
 #include "base/version.h"
 #include "config/admin.h"
 #include "config/reserves.h"
@@ -217,13 +218,18 @@ static const char *why_not_made(const char *path, int levels)
 }
 
 /* The same for a directory, which `serve` creates if it is missing. */
-static const char *why_no_directory(const char *path)
+static const char *why_no_directory(struct errmsg *out, const char *path)
 {
     struct stat about;
-    if (stat(path, &about) != 0) return errno == ENOENT ? why_not_made(path, 1) : strerror(errno);
+    struct errmsg advice;
+    if (stat(path, &about) != 0)
+        return errno == ENOENT && why_not_made(path, 1) == NULL ? NULL
+                                                                : platform_explain(out, path);
     if (!S_ISDIR(about.st_mode)) return "not a directory";
-    if ((about.st_mode & 077) != 0) return "other users can access it: chmod 700 it";
-    return access(path, R_OK | W_OK | X_OK) == 0 ? NULL : strerror(errno);
+    platform_take_back(path, &about);
+    errmsg_set(out, "other users can access it: %s", platform_how_to_close(&advice, &about));
+    if ((about.st_mode & 077) != 0) return out->text;
+    return access(path, R_OK | W_OK | X_OK) == 0 ? NULL : platform_explain(out, path);
 }
 
 static const char *why_no_log(const char *path)
@@ -247,10 +253,11 @@ static const char *why_no_secret(const struct config *config)
  * root would own it. */
 static int check_paths(const struct cli *cli, const struct config *config)
 {
+    struct errmsg why;
     const struct {
         const char *name, *path, *problem;
     } found[] = {
-        {"[node] data_dir", config->node.data_dir, why_no_directory(config->node.data_dir)},
+        {"[node] data_dir", config->node.data_dir, why_no_directory(&why, config->node.data_dir)},
         {"[node] secret_file", config->node.secret_file, why_no_secret(config)},
         {"[log] file", config->log.file, why_no_log(config->log.file)},
     };
@@ -290,6 +297,21 @@ const struct cli_command check_config_command = {
 
 /* ---- for administrators' commands ---- */
 
+int cli_own_node(const struct cli *cli, char out[CLI_NODE_SIZE], struct errmsg *errmsg)
+{
+    struct config_input input = {.environment = cli->environment, .file = cli->config_file};
+    struct config *config = mem_new(sizeof *config);
+    int rv = config_peek(config, &input, errmsg);
+    const char *address =
+        config->http.admin_listen[0] != '\0' ? config->http.admin_listen : config->http.listen;
+    struct slice rest = slice_from(address);
+    bool is_any =
+        slice_take(&rest, ":") || slice_take(&rest, "0.0.0.0:") || slice_take(&rest, "[::]:");
+    snprintf(out, CLI_NODE_SIZE, "http://%s%s", is_any ? "127.0.0.1:" : "", rest.at);
+    mem_free(config);
+    return rv;
+}
+
 int cli_tokens_read(const struct cli *cli, const char *secret_file, const char *config_file,
                     struct cli_tokens *tokens, struct errmsg *errmsg)
 {
@@ -297,9 +319,10 @@ int cli_tokens_read(const struct cli *cli, const char *secret_file, const char *
     struct config_input input = {.environment = cli->environment, .file = config_file};
     struct secret secret;
     struct errmsg why = {{0}};
-    int rv = 0;
-    snprintf(path, sizeof path, "%s", secret_file == NULL ? "" : secret_file);
-    if (secret_file == NULL) rv = config_secret_file(path, &input, errmsg);
+    struct config *config = mem_new(sizeof *config);
+    int rv = secret_file == NULL ? config_peek(config, &input, errmsg) : 0;
+    snprintf(path, sizeof path, "%s", secret_file == NULL ? config->node.secret_file : secret_file);
+    mem_free(config);
     if (rv != 0) return rv;
     rv = secret_read(&secret, path, &why);
     if (rv != 0) {

@@ -14,3 +14,5 @@ const char *version_line(void);
  * `serve` would use. */
 int cli_tokens_read(const struct cli *cli, const char *secret_file, const char *config_file,
                     struct cli_tokens *tokens, struct errmsg *errmsg);
+/* For cli.own_node. */
+int cli_own_node(const struct cli *cli, char out[CLI_NODE_SIZE], struct errmsg *errmsg);

@@ -28,6 +28,7 @@ int main(int argc, char **argv)
                       .commands = program_commands,
                       .commands_count = program_commands_count,
                       .version = version_line(),
+                      .own_node = cli_own_node,
                       .tokens = cli_tokens_read,
                       .keep_reserves = reserves_keep_local};
     return cli_run(&cli, argc, argv);

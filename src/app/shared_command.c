@@ -2,6 +2,7 @@
 #include "app/config_commands.h"
 #include "base/encoding.h"
 #include "base/json.h"
+#include "base/platform.h"
 #include "base/text.h"
 #include "cli/admin.h"
 #include "config/settings.h"
@@ -71,9 +72,11 @@ static void add_changed(struct buf *out, const struct args *args, size_t step,
         add_setting(out, json_at(all, i));
         needs_restart |= json_flag(json_at(all, i), "needs_restart");
     }
-    buf_add(out, slice_from(needs_restart
-                                ? "Restart each node, one at a time: systemctl restart livetea\n"
-                                : "No restart is needed.\n"));
+    if (needs_restart)
+        buf_printf(out, "Restart each node, one at a time%s\n",
+                   platform_has_service() ? ": systemctl restart livetea" : ".");
+    else
+        buf_add(out, slice_of("No restart is needed.\n"));
 }
 
 /* Returns false if the named setting is not among them. */

@@ -116,7 +116,7 @@ static int open_history(struct storage *storage, struct errmsg *errmsg)
 int storage_open(struct storage *storage, struct errmsg *errmsg)
 {
     const struct config *config = storage->config;
-    bool joins = config->cluster.join[0] != '\0';
+    bool joins = config->cluster.join[0] != '\0' && config->cluster.peers_count == 0;
     struct rejoin_options options = {.path = config->node.data_dir,
                                      .node = config->node.name,
                                      .may_heal = config->cluster.heal,
@@ -126,7 +126,8 @@ int storage_open(struct storage *storage, struct errmsg *errmsg)
     if (rv == ERR_FORMAT) end_damaged(storage, errmsg->text);
     if (rv != 0) return rv;
 
-    bool is_alone = config->cluster.peers_count == 0 && !joins;
+    bool is_alone =
+        config->cluster.peers_count == 0 && (!joins || storage->dir.state == DATA_DIR_ALONE);
     if (storage->secret.count == 0)
         rv = is_alone ? secret_read_or_make(&storage->secret, config->node.secret_file, errmsg)
                       : secret_read(&storage->secret, config->node.secret_file, errmsg);

@@ -17,7 +17,7 @@ static struct reserve reserves[RESERVES_MAX];
 static size_t reserves_count;
 
 struct space { /* zeros: unknown */
-    uint64_t disk, free_bytes;
+    uint64_t disk, size, free_bytes;
 };
 
 /* The subvolumes of a btrfs share their space, but only the first half of the id. Some file systems
@@ -28,6 +28,7 @@ static struct space space_of(const struct statfs *system, const struct stat *fil
     memcpy(id, &system->f_fsid, sizeof id);
     if ((uint32_t)system->f_type != BTRFS_SUPER_MAGIC) id[0] ^= id[1];
     return (struct space){.disk = id[0] != 0 ? id[0] : file->st_dev,
+                          .size = (uint64_t)system->f_blocks * (uint64_t)system->f_frsize,
                           .free_bytes = (uint64_t)system->f_bavail * (uint64_t)system->f_frsize};
 }
 
@@ -69,6 +70,12 @@ static uint64_t bytes_on(uint64_t disk)
 uint64_t reserve_disk_of(const char *path)
 {
     return space_at(path).disk;
+}
+
+uint64_t reserve_scaled(const char *path, uint64_t bytes)
+{
+    uint64_t quarter = space_at(path).size / 4;
+    return quarter > 0 && quarter < bytes ? quarter : bytes;
 }
 
 void reserve_keep(struct reserve reserve)

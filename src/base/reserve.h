@@ -19,6 +19,8 @@ struct reserve {
 
 /* Returns 0 if the disk cannot be found. */
 uint64_t reserve_disk_of(const char *path);
+/* Returns `bytes`, or a quarter of the disk if that is less. */
+uint64_t reserve_scaled(const char *path, uint64_t bytes);
 /* Registers a disk. If it has a reserve already, the larger one counts. */
 void reserve_keep(struct reserve reserve);
 void reserve_clear(void);

@@ -12,15 +12,14 @@
 #include "client/client.h"
 
 /* clang-format off */
-#define SECRET_OPTION_ROWS                                          \
+#define SECRET_OPTION_ROW                                           \
     {.name = "secret-file", .argument = "FILE",                     \
-     .help = "The cluster's secret, if not /etc/livetea/secret."},  \
-    {.name = "config", .letter = 'c', .argument = "FILE",           \
-     .help = "A node's settings file, to find the secret by node.secret_file."}
+     .help = "The cluster's secret, if not /etc/livetea/secret."}
 /* The first options of each of these commands. */
 #define ADMIN_OPTION_ROWS \
     NODE_OPTION_ROW,      \
-    SECRET_OPTION_ROWS,   \
+    SECRET_OPTION_ROW,    \
+    CONFIG_OPTION_ROW,    \
     {.name = "old-token", \
      .help = "For nodes of release 0.1.0: send a token, which an eavesdropper could reuse."}
 #define ADMIN_OPTION_NAMES "node secret-file config old-token"

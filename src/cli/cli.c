@@ -31,12 +31,20 @@ int cli_report(const struct cli *cli, const char *command, int code, const char 
 int cli_client(const struct cli *cli, const char *command, const char *nodes, struct client *client)
 {
     struct errmsg errmsg;
+    char own[CLI_NODE_SIZE] = "http://127.0.0.1:4000";
     const char *from = "-n";
     if (nodes == NULL) {
         nodes = cli_environment(cli, "LIVETEA_NODE");
         from = "LIVETEA_NODE";
     }
-    if (nodes == NULL) nodes = "http://127.0.0.1:4000";
+    if (nodes == NULL) {
+        /* Only a file that the user has named must be readable and valid. */
+        if (cli->own_node != NULL && cli->own_node(cli, own, &errmsg) != 0 &&
+            cli->config_file != NULL)
+            return cli_usage_error(cli, command, "%s", errmsg.text);
+        nodes = own;
+        from = "http.listen";
+    }
     if (client_init(client, nodes, &errmsg) != 0)
         return cli_usage_error(cli, command, "%s: %s", from, errmsg.text);
     client->ca_file = cli_environment(cli, "SSL_CERT_FILE");
@@ -101,12 +109,13 @@ static void short_help(const struct cli *cli, FILE *out)
     for (size_t i = 0; i < cli->commands_count; i++)
         fprintf(out, "  %-16s%s\n", cli->commands[i]->name, cli->commands[i]->summary);
     fprintf(out, "\n'livetea COMMAND --help' explains a command. Commands talk to the node in -n, "
-                 "else\nLIVETEA_NODE, else http://127.0.0.1:4000.\n");
+                 "else\nLIVETEA_NODE, else the settings, else http://127.0.0.1:4000.\n");
 }
 
 const char cli_node_help[] =
     "NODE is http://HOST:PORT, HOST:PORT, a PORT of this machine, or https://HOST for a proxy.\n"
-    "Without -n: LIVETEA_NODE, else http://127.0.0.1:4000. For a private CA set SSL_CERT_FILE.\n";
+    "Without -n: LIVETEA_NODE, else the address in the settings, else http://127.0.0.1:4000.\n"
+    "For a private CA set SSL_CERT_FILE.\n";
 
 static void command_help(const struct cli *cli, const struct cli_command *command)
 {
@@ -175,8 +184,10 @@ static bool asks_for_help(int argc, char *const *argv)
 
 int cli_call(const struct cli *cli, const struct cli_command *command, int argc, char *const *argv)
 {
-    struct args args = {.cli = cli, .command = command, .argc = argc, .argv = argv};
+    struct cli own = *cli;
+    struct args args = {.cli = &own, .command = command, .argc = argc, .argv = argv};
     int code = command->takes_settings ? 0 : args_parse(&args);
+    own.config_file = args_text(&args, "config");
     if (code == 0) code = command->run(&args);
     args_close(&args);
     return code;

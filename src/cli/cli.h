@@ -23,7 +23,7 @@ enum cli_exit {
     CLI_UNKNOWN = 5      /* it is not known whether the request was carried out */
 };
 
-enum { CLI_TOKENS_MAX = 2, CLI_TOKEN_MAX = 63 };
+enum { CLI_TOKENS_MAX = 2, CLI_TOKEN_MAX = 63, CLI_NODE_SIZE = 512 };
 
 /* An administrator's keys and tokens: one of each for every line of the secret, newest first. */
 struct cli_tokens {
@@ -46,8 +46,11 @@ struct cli {
     bool is_terminal;         /* `out` is a terminal */
     const struct cli_command *const *commands;
     size_t commands_count;
-    const char *version;  /* the line that -V prints */
-    cli_tokens_fn tokens; /* a callback, because this folder does not know the settings */
+    const char *version;     /* the line that -V prints */
+    cli_tokens_fn tokens;    /* a callback, because this folder does not know the settings */
+    const char *config_file; /* the command's -c, or NULL */
+    /* Writes the URL of the node in the settings, even if they have errors. May be NULL. */
+    int (*own_node)(const struct cli *cli, char out[CLI_NODE_SIZE], struct errmsg *errmsg);
     /* Registers the reserve of this machine's node (config/reserves.h). May be NULL. */
     void (*keep_reserves)(char *const *environment, const char *config_file);
 };
@@ -73,6 +76,9 @@ struct cli_command {
 #define NODE_OPTION_ROW                                       \
     {.name = "node", .letter = 'n', .argument = "NODE[,...]", \
      .help = "The node to ask; with several, the first that answers."}
+#define CONFIG_OPTION_ROW                                 \
+    {.name = "config", .letter = 'c', .argument = "FILE", \
+     .help = "A node's settings file, to find its address and secret."}
 #define OUTPUT_OPTION_ROW(formats, words) \
     {.name = "output", .letter = 'o', .argument = (formats), .help = (words), .type = VALUE_CHOICE}
 /* clang-format on */
@@ -103,8 +109,8 @@ int cli_confirm(const struct cli *cli, const char *command);
 
 struct client;
 
-/* Finds the nodes to talk to: `nodes` from -n, or if that is NULL LIVETEA_NODE, else port 4000 of
- * this machine. Returns 0, or CLI_USAGE, reported. */
+/* Finds the nodes to talk to: `nodes` from -n, or if that is NULL LIVETEA_NODE, else the node in
+ * the settings. Returns 0, or CLI_USAGE, reported. */
 int cli_client(const struct cli *cli, const char *command, const char *nodes,
                struct client *client);
 

@@ -185,13 +185,15 @@ static int add(struct admin *admin, struct slice name, struct slice address)
                                   .path = slice_of("/api/cluster/members"),
                                   .body = buf_slice(&body),
                                   .done = done};
-    fprintf(admin->cli->err, "waiting for %.*s to ask to join; start it with cluster.join\n",
-            (int)name.len, name.at);
-    fflush(admin->cli->err);
-    for (;; admin_rest(POLL_MS)) {
+    for (unsigned tries = 0;; admin_rest(POLL_MS)) {
         change.may_wait = has_time(admin, POLL_MS + LAST_TRY_MS);
         int code = admin_change(admin, &change);
         if (code != ADMIN_WAIT) return code;
+        if (tries++ > 0) continue;
+        fprintf(admin->cli->err,
+                "waiting for %.*s to ask to join; unless it runs, start it with cluster.join\n",
+                (int)name.len, name.at);
+        fflush(admin->cli->err);
     }
 }
 
@@ -202,7 +204,8 @@ static void print_token(const struct cli *cli, const struct json *body)
     struct slice address = json_text(body, "address");
     fprintf(cli->err,
             "This token lets one machine join, until %.*s. It must reach %.*s. There, run:\n"
-            "    livetea setup --join TOKEN\n",
+            "    livetea setup --join TOKEN\n"
+            "In a container or by hand, start the node with LIVETEA_CLUSTER_JOIN_TOKEN=TOKEN.\n",
             (int)until.len, until.at, (int)address.len, address.at);
     fprintf(cli->out, "%.*s\n", (int)token.len, token.at);
 }

@@ -17,6 +17,7 @@ enum {
 
 static const struct option_spec search_options[] = {
     NODE_OPTION_ROW,
+    CONFIG_OPTION_ROW,
     {.name = "lines",
      .argument = "N",
      .help = "Number of messages to find, 1 to 10000. Default: 20.",

@@ -186,7 +186,7 @@ const struct cli_command edit_command = {
 
 static const struct option_spec remove_options[] = {
     WRITE_REQUEST_OPTION_ROWS,
-    SECRET_OPTION_ROWS,
+    SECRET_OPTION_ROW,
     {.name = "reaction",
      .argument = "EMOJI",
      .help = "Remove only this reaction, of everybody. Needs the secret."}};

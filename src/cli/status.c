@@ -11,6 +11,7 @@ enum { ASK_MS = 1000, WATCH_MS = 1000, OUT_MAX = 256 * 1024 };
 
 static const struct option_spec status_options[] = {
     NODE_OPTION_ROW,
+    CONFIG_OPTION_ROW,
     {.name = "watch", .help = "Repeat every second, until stopped."},
     {.name = "ready", .help = "No output; exit 0 if the node is ready, else 1."},
     OUTPUT_OPTION_ROW("table|json", "Default: table on a terminal, else JSON.")};
@@ -111,7 +112,7 @@ static void add_date_jump(struct buf *out, const struct json *jump)
     table_add_age(out, seconds);
     buf_add(out, slice_of(", or its clock has jumped ahead. Check its date.\nUntil "));
     text_add_plain(out, json_text(jump, "trusted_at"));
-    buf_add(out, slice_of(" it deletes nothing that became due, and skips backup.command.\n"));
+    buf_add(out, slice_of(" it deletes nothing that became due.\n"));
 }
 
 static uint64_t largest(const struct json *members, const char *key)

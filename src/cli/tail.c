@@ -15,6 +15,7 @@ enum { SHORT_WAIT_S = 2 };
 
 static const struct option_spec tail_options[] = {
     NODE_OPTION_ROW,
+    CONFIG_OPTION_ROW,
     {.name = "follow", .letter = 'f', .help = "Also print new messages as they come."},
     {.name = "lines",
      .argument = "N",

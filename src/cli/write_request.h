@@ -9,6 +9,7 @@
 /* The first options of each of these commands. */
 /* clang-format off */
 #define WRITE_REQUEST_OPTION_ROWS                                                                 \
+    CONFIG_OPTION_ROW,                                                                            \
     {.name = "node", .letter = 'n', .argument = "NODE[,...]",                                     \
      .help = "The node to send to; with several, the first that takes it."},                      \
     {.name = "id", .argument = "KEY",                                                             \

@@ -220,16 +220,16 @@ static inline bool config_has_push(const struct config *config)
     return config_push_contact(config)[0] != '\0' && strcmp(config->push.hosts, "none") != 0;
 }
 
-/* The default name of a node: the host's name up to the first dot. False if it is not valid. */
+/* The default name of a node: the host's name up to the first dot. One that is too long or has
+ * other characters is changed to fit. False if the host has no name. */
 bool config_host_name(char name[NODE_NAME_MAX + 1]);
 
 /* Reads the log level again, for SIGHUP. Returns 0, or ERR_CONFIG with the first error. */
 int config_log_level_now(const struct config *config, int *level, struct errmsg *errmsg);
 
-/* Finds the secret's file by the same settings. Ignores errors in how other settings fit together.
- * Returns 0, or ERR_CONFIG with the first error. */
-int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_input *input,
-                       struct errmsg *errmsg);
+/* For commands: reads the same sources into a zeroed struct, but derives only the paths. Ignores
+ * how the settings fit together. Returns 0, or ERR_CONFIG with the first error. */
+int config_peek(struct config *config, const struct config_input *input, struct errmsg *errmsg);
 
 /* Lists all settings, one a line, with where each value comes from. */
 void config_show(struct buf *out, const struct config *config);

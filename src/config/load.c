@@ -189,19 +189,14 @@ int config_read(struct config *config, const char *path, struct buf *errors)
     return errors->len > 0 ? ERR_CONFIG : 0;
 }
 
-int config_secret_file(char path[CONFIG_FILE_PATH_MAX + 1], const struct config_input *input,
-                       struct errmsg *errmsg)
+int config_peek(struct config *config, const struct config_input *input, struct errmsg *errmsg)
 {
-    struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(errors, REPORT_MAX);
     LOCAL_BUF(warnings, REPORT_MAX);
     struct load load = {.config = config, .errors = &errors, .warnings = &warnings, .last = -1};
     read_all(&load, input);
     load_derive_paths(&load, false);
-    int rv = load_fail(&errors, errmsg);
-    if (rv == 0) memcpy(path, config->node.secret_file, sizeof config->node.secret_file);
-    mem_free(config);
-    return rv;
+    return load_fail(&errors, errmsg);
 }
 
 int config_load_again(struct config *now, const struct config *config, struct slice shared,

@@ -1,48 +1,51 @@
 /* Fills in the settings that follow from others, and checks how all of them fit together. */
+#include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include <uv.h>
 
+#include "base/ascii.h"
 #include "base/file.h"
 #include "base/options.h"
+#include "base/platform.h"
 #include "base/zones.h"
 #include "config/load.h"
 #include "config/secret.h"
 #include "config/welcome.h"
 #include "webhooks/endpoints.h"
 
-enum { HOST_NAME_SIZE = 256 };
-
-/* The host's name up to the first dot, in lower case. */
-static const char *host_name(char host[HOST_NAME_SIZE])
-{
-    memset(host, 0, HOST_NAME_SIZE);
-    gethostname(host, HOST_NAME_SIZE - 1);
-    host[slice_find(slice_from(host), '.')] = '\0';
-    for (char *c = host; *c != '\0'; c++) {
-        if (*c >= 'A' && *c <= 'Z') *c = (char)(*c - 'A' + 'a');
-    }
-    return host;
-}
+enum { HOST_NAME_SIZE = 256, NAME_KEPT = NODE_NAME_MAX - 9 /* before a hyphen and the hash */ };
 
 bool config_host_name(char name[NODE_NAME_MAX + 1])
 {
-    char host[HOST_NAME_SIZE];
-    int place = settings_find(slice_of("node"), slice_of("name"));
-    struct slice text = slice_from(host_name(host));
-    if (text.len == 0 || settings[place].check(text) != NULL) return false;
-    memcpy(name, text.at, text.len + 1);
-    return true;
+    char host[HOST_NAME_SIZE] = "";
+    gethostname(host, sizeof host - 1);
+    host[strcspn(host, ".")] = '\0';
+    /* The names of a platform's containers may differ only in the part that is lost. */
+    unsigned hash = (unsigned)hash_fnv1a(slice_from(host));
+    bool fits = strlen(host) <= NODE_NAME_MAX;
+    for (char *c = host; *c != '\0'; c++) {
+        if (*c >= 'A' && *c <= 'Z') *c = (char)(*c - 'A' + 'a');
+        if (ascii_is_word(slice_make(c, 1), "-")) continue;
+        *c = '-';
+        fits = false;
+    }
+    snprintf(name, NODE_NAME_MAX + 1, "%.*s", NODE_NAME_MAX, host);
+    if (!fits) snprintf(name, NODE_NAME_MAX + 1, "%.*s-%08x", NAME_KEPT, host, hash);
+    return name[0] != '\0';
 }
 
+/* In a larger cluster, the host's name keeps a copied volume from running as a second member. */
 static void derive_name(struct load *load)
 {
-    char host[HOST_NAME_SIZE];
-    if (load->config->node.name[0] != '\0' || config_host_name(load->config->node.name)) return;
-    buf_printf(load->errors,
-               "[node] name: must be set, because the host name '%s' is not valid for a node\n",
-               host_name(host));
+    struct config *config = load->config;
+    struct data_dir dir;
+    if (config->node.name[0] != '\0') return;
+    if (config->cluster.peers_line[0] == '\0' && data_dir_is_single(&dir, config->node.data_dir))
+        memcpy(config->node.name, dir.node, sizeof dir.node);
+    else if (!config_host_name(config->node.name))
+        buf_add(load->errors, slice_of("[node] name: must be set, because the host has no name\n"));
 }
 
 /* The shared files belong to root. A node that may not read one uses the copy that systemd
@@ -70,9 +73,13 @@ static void derive_secret(struct load *load, const char *credentials, bool makes
         buf_add(load->errors, slice_of("CREDENTIALS_DIRECTORY: too long\n"));
 }
 
+/* A restored node begins a new cluster, even with cluster.join. */
 static bool is_lone(const struct config *config)
 {
-    return config->cluster.peers_line[0] == '\0' && config->cluster.join[0] == '\0';
+    struct data_dir dir;
+    if (config->cluster.peers_line[0] != '\0') return false;
+    return config->cluster.join[0] == '\0' ||
+           (data_dir_is_single(&dir, config->node.data_dir) && dir.state == DATA_DIR_ALONE);
 }
 
 static void derive_joined_file(char file[CONFIG_FILE_PATH_MAX + 1], const struct config *config,
@@ -92,6 +99,11 @@ static void derive_joined(struct load *load)
     struct errmsg errmsg;
     derive_joined_file(path, config, WELCOME_SETTINGS);
     if (path[0] == '\0' && config->cluster.join_token[0] == '\0') return;
+    struct join_token token = {0};
+    (void)join_token_read(&token, slice_from(config->cluster.join_token));
+    if (path[0] == '\0' && data_dir_is_used(config->node.data_dir, NULL) &&
+        secret_fits(SECRET_SHARED_FILE, &token))
+        return; /* a member that was given the secret, and needs no token */
     LOCAL_BUF(text, WELCOME_MAX);
     if (path[0] != '\0' && file_load(path, &text, &errmsg) != 0)
         buf_printf(load->errors, "%s\n", errmsg.text);
@@ -222,11 +234,20 @@ static void check_secret(struct load *load)
     /* A token also replaces a damaged secret, unless the operator has named the file. */
     if (has_token && config_source_of(config, "node.secret_file") == CONFIG_DEFAULT) return;
     load->lacks_secret = true;
-    buf_printf(load->errors, "[node] secret_file: %s%s\n", errmsg.text,
-               rv == ERR_NOT_FOUND
-                   ? ". All nodes of a cluster need the same secret: create one with "
-                     "`livetea gen-secret`"
-                   : "");
+    const char *dir = config->node.data_dir, *file = config->node.secret_file;
+    const char *advice =
+        config->cluster.peers_count == 0
+            ? ". To join, set cluster.join_token (LIVETEA_CLUSTER_JOIN_TOKEN) to a token from "
+              "`livetea members invite`, or copy a member's secret"
+            : ". All nodes of a cluster need the same secret: create one with `livetea gen-secret`";
+    if (access(dir, X_OK) != 0 && errno == EACCES)
+        buf_printf(load->errors, "[node] data_dir: %s: %s\n", dir, platform_explain(&errmsg, dir));
+    else if (access(file, R_OK) != 0 && errno == EACCES)
+        buf_printf(load->errors, "[node] secret_file: %s: %s\n", file,
+                   platform_explain(&errmsg, file));
+    else
+        buf_printf(load->errors, "[node] secret_file: %s%s\n", errmsg.text,
+                   rv == ERR_NOT_FOUND ? advice : "");
 }
 
 int config_endpoints(struct endpoints **out, const struct config *config, struct errmsg *errmsg)

@@ -1,6 +1,7 @@
 #include <assert.h>
 #include <unistd.h>
 
+#include "base/options.h"
 #include "base/text.h"
 #include "config/load.h"
 #include "config/welcome.h"
@@ -74,9 +75,27 @@ int load_fail(const struct buf *errors, struct errmsg *errmsg)
 
 /* ---- one value ---- */
 
+/* The image sets http.listen to ":PORT". Nothing else reads that variable, because it is often
+ * meant for another program. */
+static struct slice with_port(struct load *load, struct buf *out, struct slice address)
+{
+    const char *given = options_variable(load->config->input.environment, "PORT");
+    uint64_t port = 0;
+    if (address.len < 5 || !slice_is(slice_skip(address, address.len - 5), ":PORT")) return address;
+    if (given == NULL || !slice_to_u64(slice_from(given), &port) || port == 0 ||
+        port > UINT16_MAX) {
+        if (given != NULL) load_warn(load, slice_of("PORT is not a port number, so 4000 is used"));
+        port = 4000;
+    }
+    buf_printf(out, "%.*s:%u", (int)address.len - 5, address.at, (unsigned)port);
+    return out->overflowed ? address : buf_slice(out);
+}
+
 void load_set(struct load *load, int place, struct slice value, struct config_origin origin)
 {
     const struct setting *setting = &settings[place];
+    LOCAL_BUF(address, ADDRESS_MAX + 1);
+    if (place == settings_named(slice_of("http.listen"))) value = with_port(load, &address, value);
     load->config->origins[place] = origin;
     const char *problem = setting_set(load->config, setting, value);
     uint64_t bytes;

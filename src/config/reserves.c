@@ -14,9 +14,12 @@ enum { ERRORS_MAX = 4096 };
 static void keep(const struct config *config)
 {
     char files[CONFIG_FILES_DIR_SIZE]; /* it may be a mount point */
-    uint64_t files_disk = reserve_disk_of(config_files_dir(config, files));
-    reserve_keep_for_history(config->node.data_dir, config->files.min_free);
-    reserve_keep((struct reserve){files_disk, config->files.min_free});
+    const char *data = config->node.data_dir, *dir = config_files_dir(config, files);
+    bool is_set = config_source_of(config, "files.min_free") != CONFIG_DEFAULT;
+    uint64_t bytes = config->files.min_free;
+    reserve_keep_for_history(data, is_set ? bytes : reserve_scaled(data, bytes));
+    reserve_keep(
+        (struct reserve){reserve_disk_of(dir), is_set ? bytes : reserve_scaled(dir, bytes)});
 }
 
 void reserves_keep_own(const struct config *config)

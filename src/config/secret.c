@@ -8,6 +8,8 @@
 
 #include "base/encoding.h"
 #include "base/file.h"
+#include "base/platform.h"
+#include "cluster/members/join_token.h"
 
 enum { SECRET_RANDOM = 32, MARK_LEN = 3, FILE_MAX = MARK_LEN + SECRETS_MAX * (SECRET_MAX + 2) };
 
@@ -99,20 +101,22 @@ int secret_read(struct secret *secret, const char *path, struct errmsg *errmsg)
     char text[FILE_MAX + 1];
     size_t len;
     struct stat about;
+    struct errmsg advice;
     /* O_NONBLOCK: a pipe must not block us here. It is rejected below. */
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (file < 0) {
         errmsg_set(errmsg, "%s: %s", path, strerror(errno));
         return errno == ENOENT || errno == ENOTDIR ? ERR_NOT_FOUND : ERR_IO;
     }
-    int rv;
-    if (fstat(file, &about) != 0)
+    int rv = fstat(file, &about);
+    if (rv == 0) platform_take_back(path, &about);
+    if (rv != 0)
         rv = errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
     else if (!S_ISREG(about.st_mode))
         rv = errmsg_fail(errmsg, ERR_FORMAT, "%s: not a file", path);
     else if ((about.st_mode & forbidden_bits(&about)) != 0)
-        rv = errmsg_fail(errmsg, ERR_DENIED, "%s: mode %04o lets others read it; chmod 600 it",
-                         path, (unsigned)(about.st_mode & 07777));
+        rv = errmsg_fail(errmsg, ERR_DENIED, "%s: mode %04o lets others read it; %s", path,
+                         (unsigned)(about.st_mode & 07777), platform_how_to_close(&advice, &about));
     else if (file_read(file, text, sizeof text, &len) != 0)
         rv = errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
     else if (len > FILE_MAX)
@@ -122,6 +126,15 @@ int secret_read(struct secret *secret, const char *path, struct errmsg *errmsg)
     close(file);
     crypto_forget(text, sizeof text);
     return rv;
+}
+
+bool secret_fits(const char *path, const struct join_token *token)
+{
+    struct secret secret;
+    bool is_right = secret_read(&secret, path, NULL) == 0 &&
+                    (token == NULL || join_token_is_of(token, secret_slice(&secret, 0)));
+    crypto_forget(&secret, sizeof secret);
+    return is_right;
 }
 
 int secret_read_or_make(struct secret *secret, const char *path, struct errmsg *errmsg)

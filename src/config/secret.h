@@ -48,6 +48,10 @@ bool secret_credential(char *out, size_t size, const char *credentials, const ch
  * ERR_FORMAT or ERR_IO. */
 int secret_read(struct secret *secret, const char *path, struct errmsg *errmsg);
 
+struct join_token;
+/* Does the file have the secret of the token's cluster? With NULL, any valid secret counts. */
+bool secret_fits(const char *path, const struct join_token *token);
+
 /* Writes a new secret as text with a newline. */
 void secret_generate(struct buf *out);
 

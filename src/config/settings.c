@@ -299,7 +299,7 @@ static const char *acme_problem(struct slice url)
 
 const struct setting settings[] = {
     {"node", "name", "NAME", TEXT_AT(node.name), .check = node_name_problem,
-     .derived = "the host name up to the first dot",
+     .derived = "the name in a single node's data, else the host name",
      .help = "This node's name, which must be unique in its cluster. It has up to 32 lower-case "
              "letters, digits and hyphens."},
     {"node", "data_dir", "DIR", TEXT_AT(node.data_dir),
@@ -317,7 +317,8 @@ const struct setting settings[] = {
     {"http", "listen", "HOST:PORT", TEXT_AT(http.listen), .check = setting_address_problem,
      .fallback = "127.0.0.1:4000",
      .help = "The address at which the node serves browsers and the API. Without a host, as in "
-             ":4000, it listens on all interfaces."},
+             ":4000, it listens on all interfaces. With :PORT, it uses the port in the environment "
+             "variable PORT, or else 4000."},
     {"http", "admin_listen", "HOST:PORT", TEXT_AT(http.admin_listen),
      .check = setting_address_problem, .derived = "everything on `listen`",
      .help = "If set, /metrics, /status, /api/events and /api/cluster are available only here."},
@@ -456,7 +457,8 @@ const struct setting settings[] = {
     {"files", "min_free", "SIZE", SIZE_AT(files.min_free, 0, 16ull << 40), .fallback = "2GiB",
      .sharing = SHARE_AT_START,
      .help = "Uploads, backups and exports leave this much disk space free, so that people can "
-             "still send messages. At least 200MiB stay free on the disk of data_dir."},
+             "still send messages. At least 200MiB stay free on the disk of data_dir. The default "
+             "takes at most a quarter of a disk."},
     {"search", "memory", "SIZE", SIZE_AT(search.memory, 0, 1ull << 40), .fallback = "512MiB",
      .help = "The most memory for speeding up searches. A million events need 32 MB. Older "
              "messages that do not fit are still found, but more slowly."},

@@ -154,8 +154,9 @@ static int check_name(struct slice name, struct errmsg *errmsg)
             nearest = known[i];
     }
     if (place >= 0)
-        return errmsg_fail(errmsg, ERR_CONFIG, "%s belongs to one node: set it in its file%s%s",
-                           typed, nearest == NULL ? "" : ", or share its content as ",
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "%s belongs to one node: set it in its file or environment%s%s", typed,
+                           nearest == NULL ? "" : ", or share its content as ",
                            nearest == NULL ? "" : nearest);
     if (nearest == NULL) nearest = options_nearest(typed, known, settings_with_secrets);
     if (nearest == NULL) return errmsg_fail(errmsg, ERR_CONFIG, "No setting has this name");

@@ -76,10 +76,9 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
                                   .store = options->store,
                                   .secret = options->secret,
                                   .max_total = config->files.max_total,
-                                  .min_free = config->files.min_free,
                                   .on_status = on_status,
                                   .owner = thread};
-    if (reserve_on(files.dir) > files.min_free) files.min_free = reserve_on(files.dir);
+    files.min_free = reserve_on(files.dir);
     thread->domain = options->domain;
     uv_loop_init(&thread->loop);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);

@@ -13,10 +13,10 @@ enum { REQUEST_MS = 3000, POLL_MS = 250, OTHERS_MS = 15 * 1000, BODY_MAX = 64 * 
 
 bool check_system(const struct setup *setup)
 {
-    if (geteuid() != 0) return setup_fail(setup, "this needs root: run it with sudo.");
-    return access("/run/systemd/system", F_OK) == 0 ||
-           setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
-                             "see docs/containers.md.");
+    if (access("/run/systemd/system", F_OK) != 0)
+        return setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
+                                 "see docs/containers.md.");
+    return geteuid() == 0 || setup_fail(setup, "this needs root: run it with sudo.");
 }
 
 /* `ss` names the program as in users:(("nginx",pid=7,fd=6)). */

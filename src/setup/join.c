@@ -39,16 +39,6 @@ bool join_was_used(const char *folder, const char *token)
     return file_load(path, &used, NULL) == 0 && slice_is(buf_slice(&used), token);
 }
 
-/* Without a token, any valid secret counts. */
-static bool has_secret(const char *path, const struct join_token *token)
-{
-    struct secret secret;
-    bool is_right = secret_read(&secret, path, NULL) == 0 &&
-                    (token == NULL || join_token_is_of(token, secret_slice(&secret, 0)));
-    crypto_forget(&secret, sizeof secret);
-    return is_right;
-}
-
 bool join_restores_secret(const char *data_dir, const struct join_token *token,
                           const char *secret_file)
 {
@@ -58,7 +48,7 @@ bool join_restores_secret(const char *data_dir, const struct join_token *token,
     struct file_identity file;
     LOCAL_BUF(text, PEER_PROGRESS_FILE_MAX);
     snprintf(path, sizeof path, "%s/MEMBERS", data_dir);
-    if (has_secret(secret_file, token) || file_load(path, &text, NULL) != 0) return false;
+    if (secret_fits(secret_file, token) || file_load(path, &text, NULL) != 0) return false;
     for (struct slice lines = buf_slice(&text); lines.len > 0;) {
         struct slice line = slice_cut(&lines, '\n');
         if (slice_take(&line, "cluster ")) (void)slice_to_bytes(line, cluster, sizeof cluster);
@@ -109,7 +99,7 @@ static int check_secret_file(bool *must_write, const struct config *config,
     if (*must_write && file_replace(test, slice_of("")) == 0 && unlink(test) == 0) return 0;
     if (*must_write)
         return errmsg_fail(errmsg, ERR_CONFIG, "%s cannot be written: %s", path, strerror(errno));
-    if (has_secret(path, token)) return 0;
+    if (secret_fits(path, token)) return 0;
     return errmsg_fail(errmsg, ERR_CONFIG,
                        "%s is not the secret of the token's cluster. Remove node.secret_file",
                        path);
@@ -157,6 +147,15 @@ static bool is_members_dir(const char *data_dir)
     return access(path, F_OK) == 0;
 }
 
+/* A restored chat may have the same secret, so a single node must have made the token itself. */
+static bool is_of_own_cluster(const struct config *config, const struct join_token *token)
+{
+    struct data_dir dir;
+    return secret_fits(config->node.secret_file, token) &&
+           (!data_dir_is_single(&dir, config->node.data_dir) ||
+            join_issuer(dir.cluster, dir.raft_id) == join_ticket_read(token->ticket).issuer);
+}
+
 int join_before_serving(const struct config *config, struct errmsg *errmsg)
 {
     const char *path = config->node.data_dir, *text = config->cluster.join_token;
@@ -167,9 +166,10 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
     if (join_was_used(folder, text)) return 0;
     (void)join_token_read(&token, slice_make(text, strlen(text)));
     bool is_used = data_dir_is_used(path, NULL), is_healing = !is_used && is_members_dir(path);
+    if (is_used && is_of_own_cluster(config, &token)) return 0;
     bool has_joined = (is_used || is_healing) && access(folder, F_OK) == 0; /* by another token */
     /* A token that was left in the settings may fail, because it is older than the secret. */
-    bool can_start = has_joined && has_secret(config->node.secret_file, NULL);
+    bool can_start = has_joined && secret_fits(config->node.secret_file, NULL);
     if (is_used && !join_restores_secret(path, &token, config->node.secret_file)) {
         if (can_start) return 0;
         if (has_joined) {

@@ -19,6 +19,7 @@
 #include "base/checksum.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/platform.h"
 #include "chat/command.h"
 
 enum { VERSION_FILE_MAX = 4096, PATH_SIZE = 512, CHECK_LEN = sizeof "check 01234567\n" - 1 };
@@ -265,10 +266,12 @@ int data_dir_sync(const struct data_dir *dir, struct errmsg *errmsg)
 static int take_lock(struct data_dir *dir, struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
+    struct errmsg why;
     data_dir_path(dir, "LOCK", path, sizeof path);
     dir->lock_fd = file_open_own(path, O_RDWR | O_CREAT);
     if (dir->lock_fd < 0)
-        return errmsg_fail(errmsg, ERR_IO, "cannot open %s: %s", path, strerror(errno));
+        return errmsg_fail(errmsg, ERR_IO, "cannot open %s: %s", path,
+                           platform_explain(&why, path));
     if (flock(dir->lock_fd, LOCK_EX | LOCK_NB) == 0) return 0;
     int error = errno;
     if (error == EWOULDBLOCK) {
@@ -284,16 +287,18 @@ static int take_lock(struct data_dir *dir, struct errmsg *errmsg)
 static int make_directory(const char *path, struct errmsg *errmsg)
 {
     struct stat status;
+    struct errmsg why;
     if (mkdir(path, 0700) != 0 && errno != EEXIST)
-        return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", path, strerror(errno));
+        return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", path,
+                           platform_explain(&why, path));
     if (stat(path, &status) != 0)
         return errmsg_fail(errmsg, ERR_IO, "cannot read %s: %s", path, strerror(errno));
     if (!S_ISDIR(status.st_mode))
         return errmsg_fail(errmsg, ERR_DATA, "%s is not a directory", path);
+    platform_take_back(path, &status);
     if ((status.st_mode & 077) != 0)
-        return errmsg_fail(errmsg, ERR_DENIED,
-                           "%s can be reached by others (mode %03o): chmod 700 it", path,
-                           (unsigned)(status.st_mode & 0777));
+        return errmsg_fail(errmsg, ERR_DENIED, "%s can be reached by others (mode %03o): %s", path,
+                           (unsigned)(status.st_mode & 0777), platform_how_to_close(&why, &status));
     return 0;
 }
 
@@ -371,6 +376,19 @@ bool data_dir_is_used(const char *path, char node[NODE_NAME_MAX + 1])
     return rv != 0 || (dir.state != DATA_DIR_JOINING && dir.state != DATA_DIR_FORMING);
 }
 
+bool data_dir_is_single(struct data_dir *dir, const char *path)
+{
+    char file[PATH_SIZE];
+    LOCAL_BUF(others, VERSION_FILE_MAX);
+    *dir = (struct data_dir){.lock_fd = -1};
+    snprintf(dir->path, sizeof dir->path, "%s", path);
+    if (read_version(dir, NULL) != 0) return false;
+    data_dir_path(dir, "MEMBERS", file, sizeof file);
+    (void)file_load(file, &others, NULL);
+    return dir->state == DATA_DIR_ALONE || (dir->state == DATA_DIR_FORMED && dir->joined == 0 &&
+                                            !slice_contains(buf_slice(&others), "\nmember "));
+}
+
 void data_dir_close(struct data_dir *dir)
 {
     if (dir->lock_fd >= 0) close(dir->lock_fd); /* releases the lock */
@@ -393,9 +411,9 @@ int data_dir_check_user(const struct data_dir *dir, struct errmsg *errmsg)
     return errmsg_fail(
         errmsg, ERR_DENIED,
         "%s belongs to user %u, who could not use the files that root creates. Start the "
-        "node as that user (with the package: systemctl start livetea), or chown the "
-        "directory to root",
-        dir->path, (unsigned)top.st_uid);
+        "node as that user%s, or chown the directory to root",
+        dir->path, (unsigned)top.st_uid,
+        platform_has_service() ? " (systemctl start livetea)" : "");
 }
 
 void data_dir_rejoin_words(const struct data_dir *dir, const char *address,

@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/encoding.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/platform.h"
 #include "base/text.h"
 #include "chat/room.h"
 #include "client/address.h"
@@ -163,12 +165,14 @@ int endpoints_parse(struct endpoints **out, struct slice text, const char *name,
 int endpoints_read(struct endpoints **out, const char *path, struct errmsg *errmsg)
 {
     struct stat about;
+    struct errmsg advice;
     if (stat(path, &about) != 0)
         return errmsg_fail(errmsg, ERR_IO, "%s: %s", path, strerror(errno));
     if (!S_ISREG(about.st_mode)) return errmsg_fail(errmsg, ERR_IO, "%s: not a file", path);
     if ((about.st_mode & 07) != 0)
-        return errmsg_fail(errmsg, ERR_IO,
-                           "%s: it contains keys, but everybody may read it; chmod 640 it", path);
+        return errmsg_fail(
+            errmsg, ERR_IO, "%s: it contains keys, but everybody may read it; %s", path,
+            about.st_uid == geteuid() ? "chmod 640 it" : platform_how_to_close(&advice, &about));
     if (about.st_size > FILE_MAX)
         return errmsg_fail(errmsg, ERR_IO, "%s: longer than 64 KiB", path);
     LOCAL_BUF(text, FILE_MAX);

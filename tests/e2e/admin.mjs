@@ -276,14 +276,13 @@ describe('members', () => {
     const cli = args => cluster.cli(args, options);
     // The command waits for a node that never asks to join no longer than --timeout says.
     const [nobody] = await freePorts(1);
-    await insist(cluster, ['members', 'add', `tea-9=127.0.0.1:${nobody}`, '--timeout', '2s'], refused(/tea-9 does not ask to be let in/), options);
+    await insist(cluster, ['members', 'add', `tea-9=127.0.0.1:${nobody}`, '--timeout', '2s'], refused(/waiting for tea-9 to ask to join[^]*tea-9 does not ask to be let in/), options);
 
     const second = await cluster.startNode();
     const addition = ['members', 'add', `${second.name}=${second.address}`, '--promote', '--timeout', '5m'];
     // The command ends with 5 (unknown) when the leader changes meanwhile. The next attempt
     // finishes the addition or finds it finished.
     const added = async ({ code, out, err }) => {
-      assert.match(err, /^waiting for tea-2 to ask to join; start it with cluster\.join$/m);
       if (code === 5 || /is away/.test(err)) return insist(cluster, addition, isDone, options);
       assert.equal(code, 0, err);
       assert.equal(out, 'tea-2 is a member.\ntea-2 is a voter.\n');

@@ -286,7 +286,8 @@ static void add_waits_until_the_node_asks_to_join(void **state)
         WORDS("members", "add", "tea-4=10.0.0.14:7000"));
     assert_int_equal(it.code, 0);
     assert_string_equal(it.out, "tea-4 is a member.\n");
-    assert_has(it.err, "waiting for tea-4 to ask to join; start it with cluster.join\n");
+    assert_has(it.err,
+               "waiting for tea-4 to ask to join; unless it runs, start it with cluster.join\n");
     assert_null(strstr(it.err, "does not ask"));
     assert_has(it.node.heard, "\r\n\r\n{\"name\":\"tea-4\",\"address\":\"10.0.0.14:7000\"}");
     run_close(&it);

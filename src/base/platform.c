@@ -1,0 +1,53 @@
+#include "base/platform.h"
+
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+bool platform_has_service(void)
+{
+    return access("/run/systemd/system", F_OK) == 0 && access("/var/lib/livetea", F_OK) == 0;
+}
+
+const char *platform_explain(struct errmsg *out, const char *path)
+{
+    int error = errno;
+    char copy[PATH_MAX], *at = copy;
+    struct stat about = {.st_uid = geteuid()};
+    snprintf(copy, sizeof copy, "%s", path);
+    while (strlen(at) > 1 && stat(at, &about) != 0) /* never advise to chown "/" or "." */
+        at = dirname(at);
+    errmsg_set(out, "%s%s", strerror(error), error == EROFS ? ". Use a writable volume" : "");
+    if (error == EACCES && about.st_uid != geteuid()) {
+        errmsg_set(out,
+                   "%s. %s belongs to user %u, and this is user %u. If it is meant only for this "
+                   "user, run as root: chown -R %u:%u %s",
+                   strerror(error), at, about.st_uid, geteuid(), geteuid(), getegid(), at);
+    }
+    return out->text;
+}
+
+const char *platform_how_to_close(struct errmsg *out, const struct stat *about)
+{
+    const char *mode = S_ISDIR(about->st_mode) ? "700" : "600";
+    if (geteuid() == 0 || about->st_uid == geteuid())
+        errmsg_set(out, "chmod %s it", mode);
+    else if (about->st_uid == 0 && S_ISREG(about->st_mode))
+        errmsg_set(out, "it belongs to root, so give it group %u and mode 0440", getegid());
+    else
+        errmsg_set(out, "it belongs to user %u, so chown it to user %u, and chmod %s it",
+                   about->st_uid, geteuid(), mode);
+    return out->text;
+}
+
+void platform_take_back(const char *path, struct stat *about)
+{
+    char lock[PATH_MAX];
+    snprintf(lock, sizeof lock, "%s/LOCK", path);
+    if (about->st_uid != geteuid() || (about->st_mode & 067) != 060) return;
+    if (!S_ISREG(about->st_mode) && access(lock, F_OK) != 0) return;
+    if (chmod(path, about->st_mode & 0700) == 0) about->st_mode &= ~(mode_t)077;
+}

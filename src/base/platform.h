@@ -1,0 +1,21 @@
+/* What differs between a server, a container and a node that was started by hand, so that messages
+ * give advice that works in each. Any thread. Blocks. */
+#pragma once
+#include <stdbool.h>
+#include <sys/stat.h>
+
+#include "base/err.h"
+
+/* Has systemd run a node on this machine? Only then may advice name systemctl or journalctl. */
+bool platform_has_service(void);
+
+/* Like strerror(errno) after `path` could not be used. Adds advice if the cause is its owner, a
+ * folder's above it, or a read-only file system. Returns out->text. */
+const char *platform_explain(struct errmsg *out, const char *path);
+
+/* Says how to close a file or directory to others, but not to this user. Returns out->text. */
+const char *platform_how_to_close(struct errmsg *out, const struct stat *about);
+
+/* Kubernetes (fsGroup) lets the group read and write a whole volume at each start. Undoes that for
+ * a file of this user, or for a data directory, and updates `about`. */
+void platform_take_back(const char *path, struct stat *about);
