@@ -15,7 +15,9 @@ enum {
     TEXT_SIZE = 16,
     HTTPS_OLD_MS = 60 * 1000,
     START_MS = 20 * 1000, /* the service checks nothing while the node is down, and starts later */
-    BACKUP_OLD_MS = 28 * 3600 * 1000 /* the timer adds up to an hour, and so does winter time */
+    ROUND_MS = 15 * 60 * 1000, /* for a backup to finish */
+    LATE_MAX_MS =
+        4 * 3600 * 1000 /* the nightly timer adds up to an hour, and so does winter time */
 };
 
 #define CHECK_NAME(constant, name, before, after) name,
@@ -52,11 +54,13 @@ bool checks_save(const char *data_dir, const char *file, uint32_t failed)
 
 uint32_t checks_of_services(const char *data_dir, uint64_t uptime_ms)
 {
-    uint32_t https = 0, backup = 0;
+    uint32_t https = 0, backup = 0, every_ms = 24 * 3600 * 1000;
     uint64_t age_ms;
     if (checks_load(data_dir, CHECK_HTTPS_FILE, &https, &age_ms) && age_ms > HTTPS_OLD_MS)
         https = uptime_ms < START_MS ? 0 : CHECK_BIT(CHECK_SITE);
-    if (checks_load(data_dir, CHECK_BACKUP_FILE, &backup, &age_ms) && age_ms > BACKUP_OLD_MS)
+    (void)checks_load(data_dir, CHECK_EVERY_FILE, &every_ms, &age_ms);
+    uint64_t late_ms = every_ms < LATE_MAX_MS - ROUND_MS ? every_ms + ROUND_MS : LATE_MAX_MS;
+    if (checks_load(data_dir, CHECK_BACKUP_FILE, &backup, &age_ms) && age_ms > every_ms + late_ms)
         backup |= CHECK_BIT(CHECK_BACKUP_OLD);
     return https | backup;
 }

@@ -18,6 +18,9 @@ enum { REPORT_MS = 5000 };
 
 static const struct option_spec backup_options[] = {
     HISTORY_OPTION_ROWS,
+    {.name = "in-place",
+     .argument = "DIR",
+     .help = "Copy only the files that this folder of a node lacks."},
     {.name = "force", .help = "Replace FILE if it is there."},
     {.name = "quiet", .help = "Print nothing on success."}};
 
@@ -37,24 +40,27 @@ struct backup {
 
 /* ---- the file that is there already ---- */
 
-static int read_old(struct backup *backup)
+int backup_load_head(struct backup_head *head, const char *path)
 {
     static char bytes[BACKUP_HEAD_MAX];
-    struct backup_head *head = &backup->old_head;
+    FILE *file = fopen(path, "rbe");
+    if (file == NULL) return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+    size_t len = fread(bytes, 1, sizeof bytes, file);
+    bool is_read = !ferror(file);
+    fclose(file);
+    if (!is_read) return ERR_IO;
+    return len == 0 ? ERR_NOT_FOUND : backup_head_decode(head, slice_make(bytes, len), NULL);
+}
+
+static int read_old(struct backup *backup)
+{
     if (new_file_is_stream(backup->file)) return 0;
-    FILE *old = fopen(backup->file->path, "rbe");
-    if (old == NULL && errno == ENOENT) return 0;
-    size_t len = old == NULL ? 0 : fread(bytes, 1, sizeof bytes, old);
-    bool is_read = old != NULL && !ferror(old);
-    if (old != NULL) fclose(old);
-    if (!is_read)
+    int rv = backup_load_head(&backup->old_head, backup->file->path);
+    if (rv == ERR_IO)
         return new_file_reject(backup->file, "%s cannot be read, and is not replaced",
                                backup->file->path);
-    if (len == 0) return 0;
-    if (backup_head_decode(head, slice_make(bytes, len), NULL) != 0)
-        backup->old = OLD_OTHER;
-    else
-        backup->old = head->number == 0 ? OLD_CONTAINED : OLD_BACKUP;
+    if (rv == ERR_FORMAT) backup->old = OLD_OTHER;
+    if (rv == 0) backup->old = backup->old_head.number == 0 ? OLD_CONTAINED : OLD_BACKUP;
     return 0;
 }
 

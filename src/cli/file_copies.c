@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/platform.h"
 #include "base/reserve.h"
 #include "cli/file_words.h"
 
@@ -28,7 +29,8 @@ enum {
 
 int file_copies_fail(const struct file_copies *copies, const char *path)
 {
-    return admin_report(copies->admin, CLI_REJECTED, "%s: %s", path, strerror(errno));
+    return admin_report(copies->admin, CLI_REJECTED, "%s: %s", path,
+                        platform_explain(&(struct errmsg){{0}}, path));
 }
 
 int file_copies_open(struct file_copies *copies)
@@ -55,10 +57,19 @@ int file_copies_open(struct file_copies *copies)
     return 0;
 }
 
-void file_copies_need(struct file_copies *copies, struct slice list)
+static bool is_in_place(const struct file_copies *copies, const struct file_info *file,
+                        const struct command_id *command)
+{
+    struct file_ref ref = file_ref_of(file, command);
+    return copies->node.dir[0] != '\0' && file_store_has(&copies->node, &ref);
+}
+
+void file_copies_need(struct file_copies *copies, struct slice list,
+                      const struct command_id *command)
 {
     struct file_info file;
     while (file_list_next(&list, &file)) {
+        if (command != NULL && is_in_place(copies, &file, command)) continue;
         struct backup_file needed = {.id = file.id, .digest = file.digest};
         buf_append(&copies->needed, &needed, sizeof needed);
     }
@@ -209,6 +220,7 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
     int code = file_copies_open(copies);
     if (code != 0) return code;
     for (size_t place = 0; file_list_next(&rest, &file); place++) {
+        if (is_in_place(copies, &file, &event->id)) continue;
         code = copy_file(copies, event->number, place, &file);
         if (code > 0) return code;
         if (code != 0 && is_removed(owner, event)) return FILE_COPIES_REMOVED;
@@ -222,7 +234,7 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
         count += code == 0;
         bytes += code == 0 ? file.size : 0;
     }
-    if (copies->must_prune) file_copies_need(copies, event->files);
+    if (copies->must_prune) file_copies_need(copies, event->files, &event->id);
     if (copies->is_counting) return 0;
     copies->count += count;
     copies->bytes += bytes;

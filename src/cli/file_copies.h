@@ -3,11 +3,15 @@
  *
  * The first file creates and locks the folder. A file that is there already is not read. Functions
  * return 0, or an exit code after they have reported the error. One thread.
+ *
+ * A backup "in place" copies only the files that a node's folder lacks. The empty file
+ * FILE.in-place marks it, so that pruning keeps no other copies for it.
  */
 #pragma once
 #include "chat/event.h"
 #include "cli/admin.h"
 #include "store/backup_files.h"
+#include "store/file_store.h"
 
 struct file_copies { /* the caller sets the fields before `is_open`; the others begin as zeros */
     struct admin *admin;
@@ -15,6 +19,7 @@ struct file_copies { /* the caller sets the fields before `is_open`; the others 
     const char *keep_for;            /* a folder with backups whose files stay; may be NULL */
     bool is_off;                     /* --without-files */
     bool must_prune;
+    struct file_store node; /* --in-place; without it, its dir is empty */
 
     bool is_open, has_made_dir;
     bool is_counting;   /* file_copies_take copies nothing, and adds to new_bytes */
@@ -38,6 +43,8 @@ int file_copies_take(struct file_copies *copies, const struct event *event,
                      bool (*is_removed)(void *owner, const struct event *event), void *owner);
 /* Makes the files' names durable. Call it before the backup gets its name. */
 int file_copies_sync(struct file_copies *copies);
+/* Sets or removes the mark of the backup `path`, once that is on disk. */
+void file_copies_mark(const struct file_copies *copies, const char *path);
 /* With must_prune: deletes the files that neither these events nor the backups in keep_for need. */
 int file_copies_prune(struct file_copies *copies);
 /* The same before FILE is written, to make room for it. Keeps the files of the old FILE, too. Does
@@ -55,7 +62,9 @@ void file_copies_close(struct file_copies *copies);
 
 /* Opens the folder, and waits until no other command uses it. */
 int file_copies_open(struct file_copies *copies);
-/* Adds the files of a list to `needed`. */
-void file_copies_need(struct file_copies *copies, struct slice list);
+/* Adds the files of a list to `needed`. With the command that sent them, it leaves out those that
+ * are in the node's folder; `command` may be NULL. */
+void file_copies_need(struct file_copies *copies, struct slice list,
+                      const struct command_id *command);
 /* Reports errno. Returns CLI_REJECTED. */
 int file_copies_fail(const struct file_copies *copies, const char *path);

@@ -42,10 +42,22 @@ static bool is_spare(const struct file_copies *copies, const char *name)
 
 /* ---- other backups ---- */
 
+#define MARK_FORMAT "%s.in-place"
+
+void file_copies_mark(const struct file_copies *copies, const char *path)
+{
+    char mark[PATH_MAX];
+    snprintf(mark, sizeof mark, MARK_FORMAT, path);
+    (void)(copies->node.dir[0] == '\0' ? unlink(mark) : file_replace(mark, slice_of("")));
+}
+
 /* Stops at the first damage, because such a backup cannot be restored. */
 static void need_files_of(struct file_copies *copies, FILE *backup, const char *path)
 {
     static char bytes[EVENT_BYTES_MAX];
+    char mark[PATH_MAX + sizeof MARK_FORMAT];
+    snprintf(mark, sizeof mark, MARK_FORMAT, path);
+    bool is_marked = access(mark, F_OK) == 0;
     size_t len = fread(bytes, 1, BACKUP_HEAD_FIXED, backup);
     size_t head_size = backup_head_size(slice_make(bytes, len), NULL);
     if (head_size == 0)
@@ -55,7 +67,10 @@ static void need_files_of(struct file_copies *copies, FILE *backup, const char *
     while (fread(bytes, 1, 4, backup) == 4) {
         len = little_load_u32(bytes); /* too large for a read marker and the end */
         if (len > sizeof bytes || fread(bytes, 1, len, backup) != len) return;
-        file_copies_need(copies, event_peek_files(slice_make(bytes, len)));
+        struct event event;
+        struct slice row = slice_make(bytes, len), list = event_peek_files(row);
+        bool is_in_place = is_marked && list.len > 0 && event_decode(&event, row, NULL) == 0;
+        file_copies_need(copies, list, is_in_place ? &event.id : NULL);
     }
 }
 

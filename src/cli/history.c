@@ -310,6 +310,9 @@ int history_open(struct history *history, const struct args *args, const char *w
                                           .must_prune = args_has(args, "prune"),
                                           .keep_for = args_text(args, "keep-for")}};
     if (slice_from(history->file.path).len == 0) return args_error(args, "into which file?");
+    const char *node_dir = args_text(args, "in-place");
+    if (slice_from(node_dir).len >= FILE_DIR_MAX) return args_error(args, "the path is too long");
+    if (node_dir != NULL) file_store_init(&history->files.node, node_dir);
     const char *problem = place_files(history, args_text(args, "files"));
     return problem != NULL ? args_error(args, "%s", problem) : admin_open(&history->admin);
 }
@@ -319,6 +322,7 @@ int history_close(struct history *history, int code)
     struct file_copies *files = &history->files;
     code = new_file_close(&history->file, code);
     if (code != 0 && !history->file.is_named) file_copies_take_back(files);
+    if (history->file.is_named) file_copies_mark(files, history->file.path);
     if (code == 0 && files->lost + files->unavailable > 0) {
         admin_report(&history->admin, 0,
                      "%s has all events, but lacks %" PRIu64 " of their files. %s",

@@ -58,3 +58,5 @@ void history_tell(const struct history *history);
 /* Calls history_find, and checks that the copy leaves the reserves of this machine and of all
  * nodes. In backup_room.c. */
 int history_begin(struct history *history);
+/* Returns 0, ERR_NOT_FOUND if the file is missing or empty, ERR_FORMAT or ERR_IO. In backup.c. */
+int backup_load_head(struct backup_head *head, const char *path);

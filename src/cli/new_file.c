@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/platform.h"
 #include "base/reserve.h"
 
 enum { OLD_NAMES_MAX = 1000, CHECK_EVERY_BYTES = 256 * 1024 };
@@ -20,7 +21,7 @@ bool new_file_is_stream(const struct new_file *file)
 
 static int fail(const struct new_file *file, const char *path)
 {
-    return new_file_reject(file, "%s: %s", path, strerror(errno));
+    return new_file_reject(file, "%s: %s", path, platform_explain(&(struct errmsg){{0}}, path));
 }
 
 /* ---- opening ---- */

@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/platform.h"
 #include "chat/command.h"
 #include "config/config.h"
 #include "config/settings.h"
@@ -43,6 +44,8 @@ static void take_own_dir(struct data_options *options)
     if (!is_invalid && config_source_of(config, "node.data_dir") != CONFIG_DEFAULT) {
         snprintf(options->own_dir, sizeof options->own_dir, "%s", config->node.data_dir);
         options->data_dir = options->own_dir;
+        if (config_source_of(config, "node.name") != CONFIG_DEFAULT)
+            snprintf(options->own_name, sizeof options->own_name, "%s", config->node.name);
     }
     mem_free(config);
 }
@@ -101,7 +104,7 @@ FILE *data_open_input(const struct data_options *options, const char **name)
     FILE *file = is_stream ? args->cli->in : fopen(options->file, "rbe");
     if (file == NULL)
         cli_report(args->cli, args->command->name, 0, "cannot open %s: %s.", *name,
-                   strerror(errno));
+                   platform_explain(&(struct errmsg){{0}}, *name));
     return file;
 }
 
@@ -138,7 +141,7 @@ void data_tell_format(const struct cli *cli, uint32_t file_format)
 static bool is_service_dir(const struct stat *dir)
 {
     struct stat service;
-    return access("/run/systemd/system", F_OK) == 0 && stat("/var/lib/livetea", &service) == 0 &&
+    return platform_has_service() && stat("/var/lib/livetea", &service) == 0 &&
            service.st_dev == dir->st_dev && service.st_ino == dir->st_ino;
 }
 
@@ -172,7 +175,8 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
         "lost:\n"
         "removed members are in their private rooms again, deactivated accounts are active, and\n"
         "revoked tokens and old passwords work. Repeat those changes before you let people in.\n"
-        "Since 0.4.0, each node logs them: journalctl -u livetea --grep 'access changed'\n");
+        "Since 0.4.0, each node logs them: %s 'access changed'\n",
+        platform_has_service() ? "journalctl -u livetea --grep" : "search its log for");
 }
 
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)

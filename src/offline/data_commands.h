@@ -29,6 +29,7 @@ struct data_options {
     const char *people, *backup;
     bool incomplete, without_files, dry_run;
     char own_dir[CONFIG_PATH_MAX + 1]; /* node.data_dir, which data_dir may point to */
+    char own_name[NODE_NAME_MAX + 1];  /* with own_dir: node.name, if it is set */
 };
 
 /* Takes and checks the options; `file` is the word that names the input, or NULL. Returns 0, or

@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/platform.h"
 #include "base/reserve.h"
 #include "cli/file_words.h"
 #include "config/settings.h"
@@ -63,6 +64,13 @@ static void find_backup(struct data_files *files, const char *file)
         memcpy(files->from, shared, sizeof shared);
 }
 
+/* Only a node's folder has subfolders such as `3f`. */
+static int is_bucket(void *owner, const char *name)
+{
+    (void)owner;
+    return slice_to_bytes(slice_from(name), &(uint8_t){0}, 1);
+}
+
 void data_files_init(struct data_files *files, const struct data_options *options)
 {
     *files = (struct data_files){.cli = options->args->cli,
@@ -73,9 +81,12 @@ void data_files_init(struct data_files *files, const struct data_options *option
     buf_init(&files->added, SIZE_MAX / 2);
     find_own(files, options->files_dir);
     reserve_keep_for_history(files->data_dir, 0);
-    if (options->files != NULL)
-        snprintf(files->from, sizeof files->from, "%s", options->files);
-    else if (options->file != NULL && strcmp(options->file, "-") != 0)
+    const char *named = options->files;
+    bool is_node = named != NULL && strlen(named) < FILE_DIR_MAX &&
+                   file_list(named, is_bucket, NULL, NULL) > 0;
+    if (is_node) file_store_init(&files->node, named);
+    if (named != NULL) snprintf(files->from, sizeof files->from, "%s", named);
+    if ((named == NULL || is_node) && options->file != NULL && strcmp(options->file, "-") != 0)
         find_backup(files, options->file);
 }
 
@@ -149,19 +160,25 @@ struct walk {
     char *piece;   /* room for FILE_PIECE bytes; NULL: only glance */
     int rv;
     struct errmsg *errmsg;
+    struct errmsg why; /* the last file could not be opened */
 };
 
-/* Returns NULL, or what is wrong with the backup's file. Errors of our own disk go to walk->rv. */
+/* Returns NULL, or what is wrong with the backup's file. Errors of our own disk go to walk->rv.
+ * If `fd` is -1, it reads from the other node's folder. */
 static const char *copy_pieces(struct walk *walk, int fd, const struct file_ref *file)
 {
     struct file_append append = {.id = file->id};
     for (uint64_t i = 0; i < file_pieces(file->size) && walk->rv == 0; i++) {
         append.offset = i * FILE_PIECE;
-        size_t len = file_piece_len(file->size, append.offset), got;
-        if (file_read(fd, walk->piece, len, &got) != 0) return strerror(errno);
-        if (got < len) return "it is damaged";
-        append.piece = slice_make(walk->piece, len);
+        size_t len = file_piece_len(file->size, append.offset), got = 0;
+        struct file_piece piece = {.bytes = NULL};
+        if (fd >= 0 && file_read(fd, walk->piece, len, &got) != 0) return strerror(errno);
+        if (fd >= 0 ? got < len
+                    : file_store_read(&walk->files->node, file, append.offset, &piece) != 0)
+            return "it is damaged";
+        append.piece = fd >= 0 ? slice_make(walk->piece, len) : shared_slice(piece.bytes);
         walk->rv = data_files_append(walk->files, &append, walk->errmsg);
+        shared_unref(piece.bytes);
     }
     bool is_sound = memcmp(&append.state.digest, &file->digest, sizeof file->digest) == 0;
     return is_sound ? NULL : "it is damaged";
@@ -194,13 +211,25 @@ static const char *take(struct walk *walk, const char *path, const struct file_r
     const char *problem = NULL;
     int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     if (fd < 0 || fstat(fd, &about) != 0)
-        problem = errno == ENOENT ? "it is missing" : strerror(errno);
+        problem =
+            errno == ENOENT ? "it is missing" : platform_explain(&walk->why, walk->files->from);
     else if ((uint64_t)about.st_size != file->size)
         problem = "it is damaged";
     else if (walk->piece != NULL)
         problem = copy_in(walk, fd, file);
     if (fd >= 0) close(fd);
     return problem;
+}
+
+/* The same from the other node's folder. */
+static const char *take_from_node(struct walk *walk, const struct file_ref *file)
+{
+    struct data_files *files = walk->files;
+    if (file_store_has(&files->node, file))
+        return walk->piece == NULL ? NULL : copy_in(walk, -1, file);
+    if (read_own(&files->node, file) != ERR_NOT_FOUND) return "it is damaged or unreadable";
+    files->gone++;
+    return "it is missing, perhaps because it was removed after the backup";
 }
 
 static void tell_lacking(struct walk *walk, const struct event *event, const struct file_info *file,
@@ -227,6 +256,10 @@ static void check_file(struct walk *walk, const struct event *event, const struc
         problem = take(walk, path, &ref);
     } else if (rv != 0) {
         problem = rv == ERR_NOT_FOUND ? "it is missing" : "it is damaged or unreadable";
+    }
+    if (problem != NULL && walk->rv == 0 && files->node.dir[0] != '\0') {
+        place = files->node.dir;
+        problem = take_from_node(walk, &ref);
     }
     if (walk->rv != 0) return;
     if (problem != NULL) tell_lacking(walk, event, file, problem, place);
@@ -255,7 +288,7 @@ static int walk_all(struct walk *walk, struct event_store *store)
 {
     struct data_files *files = walk->files;
     struct event_meta meta = {.number = 0};
-    files->count = files->bytes = files->lacking = 0;
+    files->count = files->bytes = files->lacking = files->gone = 0;
     int rv = event_reader_open(&walk->reader, store, walk->errmsg);
     if (rv != 0) return rv;
     progress_begin(&walk->progress, files->cli, "files of events");
@@ -319,7 +352,7 @@ int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
     struct event_store *store = NULL;
     if (rv == 0) rv = fresh_dir_store(dir, &store, errmsg);
     if (rv == 0) rv = data_files_check(files, store, errmsg);
-    if (rv == 0 && files->lacking > 0 && !files->may_lack) {
+    if (rv == 0 && files->lacking > files->gone && !files->may_lack) {
         rv = errmsg_fail(errmsg, ERR_DATA,
                          "%" PRIu64 " of %" PRIu64
                          " files cannot be used. Name the folder that has them "

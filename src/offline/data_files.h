@@ -1,5 +1,6 @@
 /* Checks that a stopped node has every uploaded file of its history (store/file_store.h), and takes
- * those that it lacks from the folder of a backup (store/backup_files.h). One thread.
+ * those that it lacks from the folder of a backup (store/backup_files.h) or of another node.
+ * One thread.
  */
 #pragma once
 #include "config/config.h"
@@ -14,7 +15,7 @@
      .argument = "DIR",                                                               \
      .help = "The node's uploads. Default: files.dir, else `files` in the data directory."}
 #define DATA_FILES_ROW(default_words) \
-    {.name = "files", .argument = "DIR", .help = "The folder with a backup's files." default_words}
+    {.name = "files", .argument = "DIR", .help = "A backup's or a node's folder of files." default_words}
 /* clang-format on */
 
 struct data_files {
@@ -22,12 +23,14 @@ struct data_files {
     const char *command, *data_dir;
     struct file_store disk;
     char from[BACKUP_FILES_DIR_SIZE]; /* the backup's folder; empty: none */
-    const char *from_option;          /* the option that names it */
-    bool is_outside;                  /* files.dir is set */
+    struct file_store node;  /* a node's folder, for what `from` lacks; an empty dir: none */
+    const char *from_option; /* the option that names it */
+    bool is_outside;         /* files.dir is set */
     bool is_open, has_made_dir;
     bool may_lack;         /* --without-files */
     uint64_t count, bytes; /* of the sound files */
     uint64_t taken, lacking;
+    uint64_t gone;    /* of the lacking files, those that `node` no longer has */
     struct buf added; /* a struct file_ref for each file that was not there before */
 };
 
@@ -43,7 +46,8 @@ int data_files_glance(struct data_files *files, struct event_store *store, struc
 
 struct fresh_dir;
 /* For restore and import: if `rv` is 0, adds the files, and then does fresh_dir_finish. Without
- * may_lack, a lacking file is ERR_DATA. Returns the first error; then nothing stays on disk. */
+ * may_lack, a lacking file is ERR_DATA, unless it is gone: a node deletes the files that people
+ * remove after a backup. Returns the first error; then nothing stays on disk. */
 int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
                       struct errmsg *errmsg);
 

@@ -1,7 +1,11 @@
 /* livetea restore: creates a data directory from a backup file. The file is read only once, so it
  * may come through a pipe. Nothing stays on disk unless all of it is valid.
  */
+#include <limits.h>
+
 #include "base/clock.h"
+#include "base/file.h"
+#include "cli/history.h"
 #include "offline/backup_reader.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"
@@ -11,7 +15,7 @@ static const struct option_spec restore_options[] = {
     DATA_DIR_ROW("The directory to create. It must be empty or missing."),
     {.name = "node-name",
      .argument = "NAME",
-     .help = "The node's name. Default: as in the backup."},
+     .help = "The node's name. Default: node.name without --data-dir, else as in the backup."},
     DATA_FILES_ROW(" Default: FILE.files, else `files` beside FILE."),
     {.name = "without-files", .help = "Go on without the files that are missing or damaged."},
     DATA_FILES_DIR_ROW};
@@ -25,6 +29,47 @@ struct restore {
     struct progress progress;
     struct errmsg errmsg;
 };
+
+struct choice { /* among the backups in a folder */
+    const char *dir;
+    struct candidate {
+        char path[PATH_MAX];
+        struct backup_head head;
+    } newest, longest;
+};
+
+static int on_candidate(void *owner, const char *name)
+{
+    struct choice *choice = owner;
+    struct candidate one;
+    const char *ending = strstr(name, ".bak");
+    if (ending == NULL || (ending[4] != '\0' && strstr(ending, ".old") == NULL)) return 0;
+    snprintf(one.path, sizeof one.path, "%s/%s", choice->dir, name);
+    /* An unreadable backup may be the newest. The restore then says what is wrong with it. */
+    if (backup_load_head(&one.head, one.path) != 0) {
+        if (ending[4] != '\0') return 0;
+        one.head = (struct backup_head){.at_ms = INT64_MAX, .number = UINT64_MAX};
+    }
+    if (one.head.at_ms > choice->newest.head.at_ms) choice->newest = one;
+    if (one.head.number > choice->longest.head.number) choice->longest = one;
+    return 0;
+}
+
+/* If FILE is a folder, puts its newest backup in its place. Returns 0 or an exit code, reported. */
+static int choose(struct choice *choice, struct data_options *options)
+{
+    const struct cli *cli = options->args->cli;
+    if (file_list(choice->dir, on_candidate, choice, NULL) != 0) return 0;
+    options->file = choice->newest.path;
+    if (options->file[0] == '\0')
+        return cli_report(cli, "restore", CLI_REJECTED, "%s has no .bak file.", choice->dir);
+    /* A node that has lost its volume starts an empty chat, and that gets backups, too. */
+    if (choice->longest.head.number <= choice->newest.head.number) return 0;
+    return cli_report(
+        cli, "restore", CLI_REJECTED,
+        "%s is the newest backup, but %s has more events. Name the file that you want.",
+        choice->newest.path, choice->longest.path);
+}
 
 static int on_event(void *owner, const struct event *event, struct shared *bytes)
 {
@@ -73,12 +118,15 @@ static int run_restore(const struct args *args)
     struct data_options options;
     struct restore restore = {
         .cli = cli, .backup = {.errmsg = &restore.errmsg, .on_event = on_event, .owner = &restore}};
+    struct choice choice = {.dir = args->words[0]};
     int code = data_options_read(args, args->words[0], &options);
+    if (code == 0) code = choose(&choice, &options);
     if (code != 0) return code;
     restore.backup.file = data_open_input(&options, &restore.backup.name);
     if (restore.backup.file == NULL) return CLI_REJECTED;
     int rv = backup_read_head(&restore.backup);
-    const char *node = options.node_name == NULL ? restore.backup.head.node : options.node_name;
+    const char *node = options.own_name[0] != '\0' ? options.own_name : restore.backup.head.node;
+    if (options.node_name != NULL) node = options.node_name;
     data_files_init(&restore.files, &options);
     if (rv == 0) rv = fill(&restore, &options, node);
     data_files_close(&restore.files);
@@ -94,6 +142,7 @@ const struct cli_command restore_command = {
     .summary = "creates the data directory of a new one-node cluster from a backup",
     .help =
         "FILE is a file of `livetea backup`; - is standard input. The whole file is checked.\n"
+        "If FILE is a folder, the command takes the newest .bak file in it.\n"
         "Messages keep their numbers, times and digests. The cluster gets a new id, so members\n"
         "of the old one cannot connect to it. Each uploaded file is checked against its digest.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the file cannot be used. After an\n"

@@ -1,104 +1,198 @@
 #include "setup/nightly.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <spawn.h>
+#include <stdlib.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include <utime.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/mem.h"
+#include "base/platform.h"
+#include "chat/account.h"
+#include "cli/history.h"
 #include "cluster/health/checks.h"
 #include "setup/setup.h"
 #include "store/trusted_date.h"
 
 #define fail(cli, ...) cli_report(cli, "nightly-backup", CLI_REJECTED, __VA_ARGS__)
 
-/* After a jump of the date, the weekday's file may be last night's backup. So this one is used. */
-#define EXTRA_NAME "Extra"
+enum { SKIP_MAX_S = 3600 }; /* read markers change without an event */
 
-/* With a NULL `secret_file`, `backup` takes it from the settings, which must have no error. */
-static int make_backup(const struct cli *cli, char *dir, char *secret_file, bool has_jumped)
+struct round {
+    const struct cli *cli;
+    struct config config;
+    bool is_misconfigured;
+    bool has_jumped; /* the date has, so the weekday's file may be last night's backup */
+    bool is_daily;   /* no round has succeeded today, or the last one has failed */
+    char file[PATH_MAX], extra[PATH_MAX]; /* this round's backup, and the one for has_jumped */
+    char stamp[PATH_MAX];    /* an empty file, which exists if the last round has succeeded */
+    char in_place[PATH_MAX]; /* the node's folder of files; empty: the files are copied */
+};
+
+static int make_backup(struct round *round)
 {
-    char day[8], file[PATH_MAX], files[PATH_MAX];
-    static char words[][16] = {"--quiet",    "--force", "--prune",
-                               "--keep-for", "--files", "--secret-file"};
-    time_t now = clock_wall_ms() / 1000;
-    (void)strftime(day, sizeof day, "%a", localtime_r(&now, &(struct tm){0}));
-    snprintf(file, sizeof file, "%s/%s.bak", dir, has_jumped ? EXTRA_NAME : day);
-    snprintf(files, sizeof files, "%s/files", dir);
-    (void)mkdir("/var/backups", 0755); /* not every system has it */
-    /* Any other missing parent may be a disk that is not mounted. */
-    if ((mkdir(dir, 0700) != 0 && errno != EEXIST) || chdir(dir) != 0)
-        return fail(cli, "backup.dir %s: %s", dir, strerror(errno));
-    char *const argv[] = {file, words[0], words[1], words[2], words[3],
-                          dir,  words[4], files,    words[5], secret_file};
-    int argc = (int)(sizeof argv / sizeof *argv) - (secret_file == NULL ? 2 : 0);
-    int code = cli_call(cli, &backup_command, argc, argv);
-    if (code == 0 && !has_jumped) (void)unlink(EXTRA_NAME ".bak");
+    static char words[][16] = {"--quiet",    "--force",    "--files",      "--prune",
+                               "--keep-for", "--in-place", "--secret-file"};
+    char files[PATH_MAX], *argv[12] = {round->file, words[0], words[1], words[2], files};
+    int argc = 5;
+    snprintf(files, sizeof files, "%s/files", round->config.backup.dir);
+    if (round->is_daily) {
+        argv[argc++] = words[3];
+        argv[argc++] = words[4];
+        argv[argc++] = round->config.backup.dir;
+    }
+    argv[argc++] = words[5];
+    argv[argc++] = round->in_place;
+    if (round->is_misconfigured) { /* `backup` would not take it from such settings */
+        argv[argc++] = words[6];
+        argv[argc++] = round->config.node.secret_file;
+    }
+    int code = cli_call(round->cli, &backup_command, argc, argv);
+    if (code == 0 && !round->has_jumped) (void)unlink(round->extra);
     return code;
 }
 
-static int run_command(const struct cli *cli, char *command)
+static int run_command(struct round *round)
 {
+    const struct cli *cli = round->cli;
     /* With sh, `tar | ssh` would succeed although tar has failed. */
     char shell[] = "bash", options[] = "-ceo", pipefail[] = "pipefail";
-    char *const argv[] = {shell, options, pipefail, command, NULL};
+    char *const argv[] = {shell, options, pipefail, round->config.backup.command, NULL};
     pid_t pid;
     int status;
-    int error = posix_spawnp(&pid, shell, NULL, NULL, argv, cli->environment);
+    posix_spawn_file_actions_t actions;
+    setenv("BACKUP_FILES", round->in_place, 1);
+    setenv("BACKUP_PRUNE", round->is_daily && !round->has_jumped ? "yes" : "no", 1);
+    posix_spawn_file_actions_init(&actions);
+    int error = posix_spawn_file_actions_addchdir_np(&actions, round->config.backup.dir);
+    if (error == 0) error = posix_spawnp(&pid, shell, &actions, NULL, argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
     if (error != 0 || waitpid(pid, &status, 0) != pid)
         return fail(cli, "backup.command cannot be run: %s", strerror(error != 0 ? error : errno));
     if (!WIFEXITED(status)) return fail(cli, "backup.command got signal %d", WTERMSIG(status));
     return status == 0 ? 0 : fail(cli, "backup.command exited with %d", WEXITSTATUS(status));
 }
 
-static int run_nightly(const struct args *args)
+/* Does today's backup have all events? */
+static bool is_current(const struct round *round)
 {
-    static char state[] = "STATE_DIRECTORY=" SETUP_DATA_DIR;
-    static char *const environment[] = {state, NULL};
-    const struct cli *cli = args->cli;
-    struct config *config = mem_new(sizeof *config);
-    const char *data_dir = config->node.data_dir;
-    uint32_t failed = 0;
-    uint64_t age_ms;
+    struct backup_head old;
+    struct history history = {.admin = {.cli = round->cli, .command = nightly_command.name}};
+    return backup_load_head(&old, round->file) == 0 && admin_open(&history.admin) == 0 &&
+           history_find(&history) == 0 &&
+           memcmp(&old.digest, &history.head.digest, sizeof old.digest) == 0;
+}
+
+/* Returns the failed checks. A round that somebody starts by hand leaves nothing out. */
+static uint32_t back_up(struct round *round, bool is_scheduled)
+{
+    char day[8];
+    const char *dir = round->config.backup.dir;
+    struct stat last;
+    struct tm today;
+    time_t now = clock_wall_ms() / 1000;
+    (void)strftime(day, sizeof day, "%a", localtime_r(&now, &today));
+    round->has_jumped = trusted_date_load(round->config.node.data_dir, 0).ahead_ms != 0;
+    snprintf(round->file, PATH_MAX, "%s/%s.bak", dir, round->has_jumped ? "Extra" : day);
+    snprintf(round->extra, PATH_MAX, "%s/Extra.bak", dir);
+    snprintf(round->stamp, PATH_MAX, "%s/.last-round", dir);
+    round->is_daily = !is_scheduled || stat(round->stamp, &last) != 0 ||
+                      localtime_r(&last.st_mtime, &(struct tm){0})->tm_yday != today.tm_yday;
+    if (!round->is_daily && llabs(now - last.st_mtime) < SKIP_MAX_S && is_current(round)) return 0;
+    (void)unlink(round->stamp);
+    if (make_backup(round) != 0) return CHECK_BIT(CHECK_BACKUP);
+    if (round->config.backup.command[0] != '\0' && run_command(round) != 0)
+        return CHECK_BIT(CHECK_COPY);
+    /* It gets the time of the start, or a round that passes midnight would count for the new day. */
+    if (file_replace(round->stamp, slice_of("")) == 0)
+        (void)utime(round->stamp, &(struct utimbuf){now, now});
+    return 0;
+}
+
+/* With an error in the settings, a backup is still better than none. But the error may be in the
+ * folder or the command, so it counts as failed. */
+static void load_settings(struct round *round)
+{
+    struct config *config = &round->config;
+    char files[CONFIG_FILES_DIR_SIZE];
     LOCAL_BUF(errors, SETUP_FILE_MAX);
     LOCAL_BUF(warnings, SETUP_FILE_MAX);
-    /* With an error in the settings, a backup is still better than none. But the error may be in
-     * the folder or the command, so it counts as failed. */
-    int code =
-        config_load(config, &(struct config_input){.environment = environment}, &errors, &warnings);
-    if (code != 0) fail(cli, "%.*s", (int)errors.len - 1, errors.at);
+    setenv("STATE_DIRECTORY", SETUP_DATA_DIR, 0); /* systemd names it only to the node */
+    (void)config_load(config, &(struct config_input){.environment = environ}, &errors, &warnings);
+    bool is_in_place = config->backup.files == BACKUP_FILES_IN_PLACE;
+    if (is_in_place && config->backup.command[0] == '\0')
+        buf_add(&errors, slice_of("backup.files = in_place needs a backup.command\n"));
+    else if (is_in_place && realpath(config_files_dir(config, files), round->in_place) == NULL)
+        round->in_place[0] = '\0';
+    round->is_misconfigured = errors.len > 0;
+    if (errors.len > 0) fail(round->cli, "%.*s", (int)errors.len - 1, errors.at);
+}
+
+/* Creates the folder, and waits for any other round. Returns a descriptor, or -1, reported. */
+static int lock_folder(const struct cli *cli, const char *dir)
+{
+    (void)mkdir("/var/backups", 0755); /* not every system has it */
+    /* Any other missing parent may be a disk that is not mounted. */
+    int fd = mkdir(dir, 0700) == 0 || errno == EEXIST ? open(dir, O_DIRECTORY | O_CLOEXEC) : -1;
+    if (fd < 0) fail(cli, "backup.dir %s: %s", dir, platform_explain(&(struct errmsg){{0}}, dir));
+    if (fd >= 0) (void)flock(fd, LOCK_EX); /* not every file system has locks */
+    return fd;
+}
+
+int nightly_round(const struct args *args, bool is_scheduled)
+{
+    const struct cli *cli = args->cli;
+    struct round *round = mem_new(sizeof *round);
+    const char *data_dir = round->config.node.data_dir;
+    uint32_t failed = 0;
+    uint64_t age_ms;
+    round->cli = cli;
+    load_settings(round);
     /* If this run never ends, the node needs a file that grows old. */
     if (!checks_load(data_dir, CHECK_BACKUP_FILE, &failed, &age_ms))
         (void)checks_save(data_dir, CHECK_BACKUP_FILE, 0);
+    uint32_t every_ms = (uint32_t)args_number(args, "every", round->config.backup.every_ms);
+    (void)checks_save(data_dir, CHECK_EVERY_FILE, every_ms);
+    if (args_has(args, "set-timer") && !round->is_misconfigured)
+        round->is_misconfigured = !schedule_set_timer(cli, every_ms);
 
-    char *secret_file = code == 0 ? NULL : config->node.secret_file;
-    bool has_jumped = trusted_date_load(data_dir, 0).ahead_ms != 0;
-    bool is_made = make_backup(cli, config->backup.dir, secret_file, has_jumped) == 0;
-    bool has_command = is_made && config->backup.command[0] != '\0';
-    failed = is_made && code == 0 ? 0 : CHECK_BIT(CHECK_BACKUP);
-    if (has_command && has_jumped) {
-        (void)cli_report(cli, "nightly-backup", CLI_DONE,
-                         "the date has jumped ahead by more than a day. backup.command may delete "
-                         "old copies, so it does not run until the new date has lasted a day");
-    } else if (has_command && run_command(cli, config->backup.command) != 0) {
-        failed |= CHECK_BIT(CHECK_COPY);
-    }
-    code = failed == 0 ? CLI_DONE : CLI_REJECTED;
+    int lock = lock_folder(cli, round->config.backup.dir);
+    failed = lock < 0 ? CHECK_BIT(CHECK_BACKUP) : back_up(round, is_scheduled);
+    if (round->is_misconfigured) failed |= CHECK_BIT(CHECK_BACKUP);
+    int code = failed == 0 ? CLI_DONE : CLI_REJECTED;
     if (!checks_save(data_dir, CHECK_BACKUP_FILE, failed))
         code = fail(cli, "the result cannot be saved in %s: %s", data_dir, strerror(errno));
-    mem_free(config);
+    if (lock >= 0) close(lock);
+    mem_free(round);
     return code;
 }
 
+static int run_nightly(const struct args *args)
+{
+    if (args_has(args, "every")) return schedule_repeat(args);
+    /* From version 252 on, systemd sets this variable if a timer has started the service. */
+    return nightly_round(args, cli_environment(args->cli, "TRIGGER_UNIT") != NULL);
+}
+
+static const struct option_spec nightly_options[] = {
+    TIME_OPTION_ROW("every", DAY_IN_MS, "Keep running, and back up this often. For containers."),
+    {.name = "set-timer", .help = "Make systemd's timer follow backup.every. For the service."}};
+
 const struct cli_command nightly_command = {
     .name = "nightly-backup",
-    .arguments = "",
+    .arguments = "[--every TIME]",
     .summary = "makes today's backup in backup.dir, and runs backup.command",
-    .help = "`systemctl start livetea-backup` runs it, and `livetea status` names a failure.\n"
+    .help = "The service livetea-backup or a container runs it. `livetea status` names a failure.\n"
             "There is one backup for each day of the week. They share the folder `files`.\n"
+            "As backup.command, `livetea-restic round [PATH...]` copies them with restic.\n"
             "Exit: 0 done, 1 failed.",
+    COMMAND_OPTIONS(nightly_options),
     .run = run_nightly};

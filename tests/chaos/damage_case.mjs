@@ -93,6 +93,7 @@ class Trial {
   runChecks() {
     for (const name of ['check-https', 'check-backup'])
       fs.writeFileSync(path.join(this.victim.dataDir, name), '0');
+    fs.writeFileSync(path.join(this.victim.dataDir, 'backup-every'), '86400000');
   }
 
   /* Makes or changes the victim's files. Slow steps are only for the rows that need them. */

@@ -44,6 +44,7 @@ export const rows = [
     'clock',
     'shared-settings',
     'last-backup',
+    'backup-every',
     'backup-files',
     'check-https',
     'check-backup',

@@ -143,15 +143,15 @@ else if (apart(import.meta.url)) describe('green', () => {
       echo "$(date -d '${day}' +%s)000 0 0" >/var/lib/livetea/clock; systemctl start livetea`);
     await lastSaw('-399 days');
     await green(one);
-    assert.match(await backup(), /^0 .*the date has jumped ahead/s);
-    await two.must('cd /mnt/disk/chat; test -s Extra.bak && cmp /mnt/away/*.bak ???.bak');
+    assert.equal(await backup(), '0 ');
+    await two.must('cd /mnt/disk/chat; cmp /mnt/away/Extra.bak Extra.bak && cmp /mnt/away/???.bak ???.bak');
     await lastSaw('now');
     await green(one);
     assert.equal(await backup(), '0 ');
     await two.must('test ! -e /mnt/disk/chat/Extra.bak');
 
     await two.must("touch -d '-2 days' /var/lib/livetea/check-backup");
-    await says(one, 1, /No nightly backup has finished for over a day on tea-2/);
+    await says(one, 1, /The scheduled backup is overdue on tea-2/);
     await two.must("sed -i 's/^command =/commands =/' /etc/livetea/livetea.conf");
     assert.match(await backup(), /^1 .*unknown key/);
     await two.must("sed -i '$d' /etc/livetea/livetea.conf");
@@ -174,6 +174,15 @@ else if (apart(import.meta.url)) describe('green', () => {
     await one.must('cp good.conf /etc/livetea/livetea.conf');
     return `${code} ${out}`;
   };
+
+  test('backup.every sets the timer', limit, async () => {
+    const dropIn = '/etc/systemd/system/livetea-backup.timer.d/backup-every.conf';
+    assert.match(await backUpWith('[backup]\\nevery = 15m'), /^0 .*daemon-reload/s);
+    assert.match(await one.must(`cat ${dropIn}`), /^OnUnitActiveSec=900000ms$/m);
+    assert.equal(await backUpWith('[backup]\\nevery = 15m'), '0 ');
+    assert.match(await backUpWith(''), /^0 .*daemon-reload/s);
+    await one.must(`test ! -e ${dropIn}`);
+  });
 
   test('backup.command fails if any part of a pipe fails', limit, async () => {
     assert.match(await backUpWith('[backup]\\ncommand = tar -c missing | gzip >/mnt/copy.gz'), /^1 .*backup\.command exited with 2/s);
