@@ -83,6 +83,13 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await tea.must('cp sample /etc/livetea/livetea.conf');
   });
 
+  test("an earlier release's sample is not taken for an operator's file", limit, async () => {
+    await tea.must("sed -i '/^# A new chat/,/^required/d' /etc/livetea/livetea.conf");
+    await tea.must("sed -i 's/In a chat without accounts,/Until `livetea accounts enable`,/' /etc/livetea/livetea.conf");
+    assert.match(await tea.must(`livetea setup ${chat} --dry-run`), /would write \S+livetea\.conf/);
+    await tea.must('cp sample /etc/livetea/livetea.conf');
+  });
+
   test('a Caddyfile that cannot import the site stays as it was', limit, async () => {
     const own = 'http://wiki.example.com\nrespond wiki\n';
     await tea.must('cat >/etc/caddy/Caddyfile', { input: own });
@@ -213,6 +220,17 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.match(await two.must(`livetea setup --join ' ${token} '`), /is up\. All 2 nodes are up/);
     assert.match(await two.must('livetea check-config'), /^title = Tea ; #1 /m);
     await assertFails(`--join ${(await two.must('livetea members invite 2>/dev/null')).trim()}`, /has a chat's data already/);
+  });
+
+  test('status reports a firewall that closes port 443', limit, async () => {
+    const says = code => until(`status exits with ${code}`, async () => {
+      const status = await tea.run('livetea status');
+      return status.code === code && /Port\s+443/.test(status.out) === (code === 1);
+    }, 60_000, 1000);
+    await tea.must(drop('443'));
+    await says(1);
+    await tea.must('nft flush ruleset');
+    await says(0);
   });
 
   test("behind a listed proxy, the visitor's address counts, also through another machine", limit, async () => {
