@@ -96,6 +96,7 @@ foreach(name uploads old_pages login oidc installed access by_hand guide green a
 endforeach()
 
 livetea_e2e(platforms system)
+livetea_e2e(required_accounts system)
 livetea_e2e(rejoin system)
 set_property(TEST e2e.rejoin APPEND PROPERTY ENVIRONMENT "LIVETEA_POWER_LOSS=$<TARGET_FILE:power_loss>")
 livetea_e2e(cluster_page browser)

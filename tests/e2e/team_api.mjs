@@ -352,10 +352,16 @@ test('passwords over plain HTTP from another machine are refused, unless account
     };
     await restart();
     assert.equal(await attempt('192.0.2.1', 'x-forwarded-proto: https'), 'needs_tls');
+    assert.match(node.log(), /refused through a proxy.*http\.behind_proxy/);
     assert.equal(await attempt('127.0.0.1'), 'token');
+    // A container's host comes from another address, under the name localhost.
+    assert.equal(await attempt('192.0.2.1', 'host: localhost:4001'), 'token');
+    assert.equal(await attempt('192.0.2.1', 'host: 192.0.2.2:4001'), 'needs_tls');
+    await restart('--http-public-url', 'http://tea.example');
+    assert.equal(await attempt('192.0.2.1', 'host: localhost:4001'), 'needs_tls');
     await restart('--http-behind-proxy', 'true', '--http-public-url', node.url);
     assert.equal(await attempt('127.0.0.1', 'x-forwarded-for: 192.0.2.1', 'x-forwarded-proto: http'), 'needs_tls');
     assert.equal(await attempt('127.0.0.1', 'x-forwarded-for: 192.0.2.1', 'x-forwarded-proto: https'), 'token');
     await restart('--accounts-plain-http', 'true');
-    assert.equal(await attempt('192.0.2.1'), 'token');
+    assert.equal(await attempt('192.0.2.1', 'host: 192.0.2.2:4001'), 'token');
   });
