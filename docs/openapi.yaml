@@ -1376,7 +1376,25 @@ paths:
       operationId: enableAccounts
       summary: Enable accounts, and invite an administrator
       security: *managers
-      responses: *secret
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                replace:
+                  type: boolean
+                  description: |
+                    First revoke the caller's unused invitations for administrators. If there are
+                    16 or more, it revokes 16 and answers 200 without a link: repeat the request.
+      responses:
+        '200':
+          description: It has only revoked invitations
+          content: {application/json: {schema: {$ref: '#/components/schemas/Gone'}}}
+        '201':
+          description: Its `url` is shown only now
+          content: {application/json: {schema: {$ref: '#/components/schemas/Credential'}}}
+        default: {$ref: '#/components/responses/Error'}
   /api/accounts/{login}:
     parameters: &login [{name: login, in: path, required: true, schema: {type: string}, example: kari}]
     delete:
@@ -1918,6 +1936,7 @@ components:
         reached `chat.rate`, or a bot its higher limit (hooks.md).
         `busy`: too much is under way. `no_leader`: there is no majority, or no leader yet.
         `catching_up`: this node lacks messages. `joining`: it is not a member yet.
+        `accounts_required`: the node has `accounts.required`, and accounts are not on yet.
         `disk_full`, `starting`, `stopping`, `unreadable`: see `message`.
       headers: {Retry-After: {required: true, description: Seconds, schema: {type: integer}}}
       content: *reason
