@@ -46,8 +46,10 @@ const char *platform_how_to_close(struct errmsg *out, const struct stat *about)
 void platform_take_back(const char *path, struct stat *about)
 {
     char lock[PATH_MAX];
-    snprintf(lock, sizeof lock, "%s/LOCK", path);
+    const char *slash = S_ISDIR(about->st_mode) ? NULL : strrchr(path, '/');
+    snprintf(lock, sizeof lock, "%.*s/LOCK",
+             slash == NULL ? (int)strlen(path) : (int)(slash - path), path);
     if (about->st_uid != geteuid() || (about->st_mode & 067) != 060) return;
-    if (!S_ISREG(about->st_mode) && access(lock, F_OK) != 0) return;
+    if (access(lock, F_OK) != 0) return;
     if (chmod(path, about->st_mode & 0700) == 0) about->st_mode &= ~(mode_t)077;
 }

@@ -17,5 +17,5 @@ const char *platform_explain(struct errmsg *out, const char *path);
 const char *platform_how_to_close(struct errmsg *out, const struct stat *about);
 
 /* Kubernetes (fsGroup) lets the group read and write a whole volume at each start. Undoes that for
- * a file of this user, or for a data directory, and updates `about`. */
+ * a data directory of this user, or a file in it, and updates `about`. */
 void platform_take_back(const char *path, struct stat *about);

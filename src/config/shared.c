@@ -153,11 +153,12 @@ static int check_name(struct slice name, struct errmsg *errmsg)
                       : i >= settings_count && own_place(i) == (size_t)place)
             nearest = known[i];
     }
-    if (place >= 0)
+    if (place >= 0) {
         return errmsg_fail(errmsg, ERR_CONFIG,
                            "%s belongs to one node: set it in its file or environment%s%s", typed,
                            nearest == NULL ? "" : ", or share its content as ",
                            nearest == NULL ? "" : nearest);
+    }
     if (nearest == NULL) nearest = options_nearest(typed, known, settings_with_secrets);
     if (nearest == NULL) return errmsg_fail(errmsg, ERR_CONFIG, "No setting has this name");
     return errmsg_fail(errmsg, ERR_CONFIG, "No setting has this name. Did you mean %s?", nearest);
