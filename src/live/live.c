@@ -210,7 +210,7 @@ static void encode_stream(struct topic *topic, struct buf *scratch)
     if (topic->stream_json != NULL) return;
     buf_reset(scratch);
     render_init_stream(&r, scratch);
-    topic->view->render(&r, NULL, topic->shared);
+    topic->view->template->render(&r, NULL, topic->shared);
     if (r.changed && !scratch->overflowed) topic->stream_json = shared_copy(buf_slice(scratch));
 }
 

@@ -60,7 +60,7 @@ static bool broadcast(struct topic *topic, const struct live_host *host, struct 
     r.stream_reset = like->stream_reset;
     r.stream_updates = like->stream_updates;
     r.shared_hashes = topic->hashes;
-    topic->view->render(&r, NULL, topic->shared);
+    topic->view->template->render(&r, NULL, topic->shared);
     if (!r.changed && !scratch->overflowed) return false;
     buf_add_char(scratch, ']');
     if (scratch->overflowed) {

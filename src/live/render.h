@@ -52,10 +52,14 @@ enum {
 
 enum { RENDER_DEPTH_MAX = 12, RENDER_DIGITS_MAX = 20 };
 
+struct render;
+
 struct template
 { /* made by heexc for each .heex file */
     const char *file;
     unsigned private_slots, shared_slots; /* sizes of the hash tables */
+    /* `page` may be NULL if only the shared holes are rendered. */
+    void (*render)(struct render * r, const void *page, const void *shared);
 };
 
 struct fragment {

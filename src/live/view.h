@@ -27,6 +27,7 @@ struct view { /* `events` and the three functions after it may be NULL */
     void (*mount)(struct live *live, void *page);
     void (*unmount)(struct live *live, void *page);
     void (*handle_info)(struct live *live, void *page, int kind, const struct page_info *info);
+    /* Renders the template for one reader. Broadcasts use the template directly. */
     void (*render)(struct render *r, const void *page, const void *shared);
     /* Appends the reader's title, without the suffix. */
     void (*title)(struct buf *out, const void *page, const void *shared);

@@ -436,10 +436,6 @@ struct cluster_page {
 static void cluster_view_render(struct render *r, const void *page, const void *at)
 {
     const struct cluster_shared *shared = at;
-    if (page == NULL) {
-        cluster_render(r, NULL, shared);
-        return;
-    }
     struct cluster_page view = {.strip_class = slice_of("strip")};
     visitor_fill(&view.v, page, &shared->sidebar, slice_of(""));
     cluster_render(r, &view, shared);

@@ -242,11 +242,6 @@ static void home_view_render(struct render *r, const void *page, const void *at)
 {
     const struct home_model *model = page;
     const struct home_shared *shared = at;
-    static const struct home_page nobody = {.strip_class = SLICE("strip")};
-    if (model == NULL) { /* only the shared holes */
-        home_render(r, &nobody, shared);
-        return;
-    }
     struct home_page view = {.strip_class = slice_of("strip")};
     visitor_fill(&view.v, &model->visitor, &shared->all, slice_of(""));
     fill_sections(&view, model->visitor.live);

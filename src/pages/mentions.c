@@ -104,10 +104,6 @@ static void fill_rows(struct mentions_page *view, struct live *live, uint64_t re
 static void mentions_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct mentions_model *model = page;
-    if (model == NULL) {
-        mentions_render(r, NULL, shared);
-        return;
-    }
     struct mentions_page view = {.strip_class = slice_of("strip")};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill_rows(&view, model->visitor.live, model->read_after);

@@ -183,10 +183,6 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
 static void rooms_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct rooms_model *model = page;
-    if (model == NULL) {
-        rooms_render(r, NULL, shared);
-        return;
-    }
     struct rooms_page view = {.strip_class = slice_of("strip"),
                               .error = slice_from(model->error.text)};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));

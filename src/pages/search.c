@@ -133,10 +133,6 @@ static void fill_rows(struct search_page *view, const struct search_model *model
 static void search_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct search_model *model = page;
-    if (model == NULL) {
-        search_render(r, NULL, shared);
-        return;
-    }
     const struct page_route *address = model->visitor.live->route;
     struct slice scope = slice_first(route_words(address), address->scope_len);
     struct search_page view = {.strip_class = slice_of("strip"),

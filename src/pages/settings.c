@@ -25,10 +25,6 @@ static struct slice title_of(const struct visitor *visitor)
 static void settings_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct visitor *visitor = page;
-    if (visitor == NULL) {
-        settings_render(r, NULL, shared);
-        return;
-    }
     const struct page_route *route = visitor->live->route;
     struct settings_page view = {.title = title_of(visitor)};
     visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));

@@ -135,10 +135,6 @@ static void fill_rows(struct threads_page *view, struct live *live, uint64_t rea
 static void threads_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct threads_model *model = page;
-    if (model == NULL) {
-        threads_render(r, NULL, shared);
-        return;
-    }
     struct threads_page view = {.strip_class = slice_of("strip")};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill_rows(&view, model->visitor.live, model->read_after);

@@ -106,10 +106,6 @@ void write_header(FILE *out, const char *path)
     write_fragments(out);
     fputs("#pragma GCC diagnostic pop\n\n", out);
     fprintf(out,
-            "static const struct template %s_template = {\n    .file = \"%s\",\n"
-            "    .private_slots = %u,\n    .shared_slots = %u,\n};\n\n",
-            c.name, file, c.slots[SCOPE_PRIVATE], c.slots[SCOPE_SHARED]);
-    fprintf(out,
             "static void %s_render(struct render *r, const void *page_at, const void *shared_at)\n"
             "{\n",
             c.name);
@@ -124,7 +120,11 @@ void write_header(FILE *out, const char *path)
     fprintf(out, "    render_open(r, &%s_fragments[0]);\n", c.name);
     if (c.components_count > 0) write_components(out, path);
     write_code(out, path, count_lines(out), 0, c.code_len);
-    fputs("    render_close(r);\n}\n", out);
+    fputs("    render_close(r);\n}\n\n", out);
+    fprintf(out,
+            "static const struct template %s_template = {\n    .file = \"%s\",\n"
+            "    .private_slots = %u,\n    .shared_slots = %u,\n    .render = %s_render,\n};\n",
+            c.name, file, c.slots[SCOPE_PRIVATE], c.slots[SCOPE_SHARED], c.name);
 }
 
 void write_dependencies(FILE *out, const char *target)
