@@ -428,7 +428,6 @@ static bool cluster_shared_lists(void *shared_at, struct lists *lists)
 
 struct cluster_page {
     struct visitor_view v;
-    struct slice strip, strip_class;
 };
 
 #include "cluster.heex.h"
@@ -436,7 +435,7 @@ struct cluster_page {
 static void cluster_view_render(struct render *r, const void *page, const void *at)
 {
     const struct cluster_shared *shared = at;
-    struct cluster_page view = {.strip_class = slice_of("strip")};
+    struct cluster_page view;
     visitor_fill(&view.v, page, &shared->sidebar, slice_of(""));
     cluster_render(r, &view, shared);
     visitor_view_close(&view.v);

@@ -177,7 +177,7 @@ struct home_page {
     bool has_rooms;
     const char *direct_title, *no_direct;
     struct paging paging;
-    struct slice room_hint, strip, strip_class;
+    struct slice room_hint;
     struct slice nodes_up, dot, leader; /* empty for members while all is well */
 };
 
@@ -242,7 +242,7 @@ static void home_view_render(struct render *r, const void *page, const void *at)
 {
     const struct home_model *model = page;
     const struct home_shared *shared = at;
-    struct home_page view = {.strip_class = slice_of("strip")};
+    struct home_page view = {.has_rooms = false};
     visitor_fill(&view.v, &model->visitor, &shared->all, slice_of(""));
     fill_sections(&view, model->visitor.live);
     const struct sidebar *side = &shared->sidebar;

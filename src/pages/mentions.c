@@ -16,7 +16,6 @@ struct mentions_model {
 
 struct mentions_page {
     struct visitor_view v;
-    struct slice strip, strip_class;
     struct result rows[ROWS_MAX];
     size_t rows_count;
     const char *note;
@@ -104,7 +103,7 @@ static void fill_rows(struct mentions_page *view, struct live *live, uint64_t re
 static void mentions_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct mentions_model *model = page;
-    struct mentions_page view = {.strip_class = slice_of("strip")};
+    struct mentions_page view = {.rows_count = 0};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill_rows(&view, model->visitor.live, model->read_after);
     mentions_render(r, &view, shared);

@@ -109,7 +109,6 @@ struct rooms_row {
 
 struct rooms_page {
     struct visitor_view v;
-    struct slice strip, strip_class;
     struct slice words, login, create, error;
     struct posted typed; /* the fields of the form */
     const char *title, *note;
@@ -183,8 +182,7 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
 static void rooms_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct rooms_model *model = page;
-    struct rooms_page view = {.strip_class = slice_of("strip"),
-                              .error = slice_from(model->error.text)};
+    struct rooms_page view = {.error = slice_from(model->error.text)};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill(&view, model);
     fill_form(&view, model->visitor.live->route);

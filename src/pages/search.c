@@ -58,7 +58,6 @@ struct search_scope { /* the same search in one room */
 
 struct search_page {
     struct visitor_view v;
-    struct slice strip, strip_class;
     struct slice words, room;         /* the fields "q" and "in" */
     struct slice everywhere, further; /* paths; `further` may be empty */
     struct slice is_everywhere;       /* "true" or empty */
@@ -135,8 +134,7 @@ static void search_view_render(struct render *r, const void *page, const void *s
     const struct search_model *model = page;
     const struct page_route *address = model->visitor.live->route;
     struct slice scope = slice_first(route_words(address), address->scope_len);
-    struct search_page view = {.strip_class = slice_of("strip"),
-                               .words = words_of(address),
+    struct search_page view = {.words = words_of(address),
                                .is_empty = words_of(address).len == 0,
                                .room = slice_trim(slice_skip(scope, strlen("in:"))),
                                .error = model->error.text};

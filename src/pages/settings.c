@@ -9,7 +9,7 @@
 
 struct settings_page {
     struct visitor_view v;
-    struct slice strip, strip_class, title;
+    struct slice title;
     struct html forms;
     bool links_admin;
 };

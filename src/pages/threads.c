@@ -25,7 +25,6 @@ struct thread_row {
 
 struct threads_page {
     struct visitor_view v;
-    struct slice strip, strip_class;
     struct thread_row rows[ROWS_MAX];
     size_t rows_count;
     const char *note;
@@ -135,7 +134,7 @@ static void fill_rows(struct threads_page *view, struct live *live, uint64_t rea
 static void threads_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct threads_model *model = page;
-    struct threads_page view = {.strip_class = slice_of("strip")};
+    struct threads_page view = {.rows_count = 0};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill_rows(&view, model->visitor.live, model->read_after);
     threads_render(r, &view, shared);

@@ -44,8 +44,9 @@ struct visitor_view {
         struct slice name, path;
     } suggested[SUGGESTED_MAX]; /* for a newcomer in such a room */
     size_t suggested_count;
-    bool is_outdated;   /* see struct reader */
-    struct slice words; /* that the page searches for; may be empty */
+    bool is_outdated;                /* see struct reader */
+    struct slice words;              /* that the page searches for; may be empty */
+    struct slice strip, strip_class; /* a notice that the page may set; see strips.heex */
     struct my_rooms mine;
     struct slice style_nonce;
     struct html own_rules, page_rules[1]; /* of the style; mine.rules come between them */
