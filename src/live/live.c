@@ -100,7 +100,7 @@ static bool add_title(struct live *live, const struct render *r, bool always)
     uint64_t *slot = &live->hashes[hashes_count(view) - 1];
 
     buf_reset(title);
-    view->title(title, live->page, live->topic->shared);
+    view->title(title, live);
     uint64_t hash = hash_keyed(title->at, title->len) | 1;
     bool is_added = always || hash != *slot;
     *slot = hash;
@@ -289,7 +289,7 @@ static void render_get(struct live *live)
     render_init(&r, RENDER_HTML, RENDER_ALL, get->html);
     r.spans = get->spans;
     live->view->render(&r, live->page, live->topic->shared);
-    live->view->title(get->title, live->page, live->topic->shared);
+    live->view->title(get->title, live);
     unmount(live);
     forget_wishes(live);
     mem_free(live);

@@ -30,5 +30,5 @@ struct view { /* `events` and the three functions after it may be NULL */
     /* Renders the template for one reader. Broadcasts use the template directly. */
     void (*render)(struct render *r, const void *page, const void *shared);
     /* Appends the reader's title, without the suffix. */
-    void (*title)(struct buf *out, const void *page, const void *shared);
+    void (*title)(struct buf *out, const struct live *live);
 };

@@ -441,10 +441,9 @@ static void cluster_view_render(struct render *r, const void *page, const void *
     visitor_view_close(&view.v);
 }
 
-static void cluster_title(struct buf *out, const void *page, const void *at)
+static void cluster_title(struct buf *out, const struct live *live)
 {
-    (void)at;
-    visitor_add_count(out, page);
+    visitor_add_count(out, live);
     buf_add(out, slice_of("Cluster"));
 }
 

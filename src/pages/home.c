@@ -259,10 +259,9 @@ static void home_view_render(struct render *r, const void *page, const void *at)
     visitor_view_close(&view.v);
 }
 
-static void home_title(struct buf *out, const void *page, const void *at)
+static void home_title(struct buf *out, const struct live *live)
 {
-    (void)at;
-    visitor_add_count(out, page);
+    visitor_add_count(out, live);
     buf_add(out, slice_of("Rooms"));
 }
 

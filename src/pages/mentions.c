@@ -110,10 +110,9 @@ static void mentions_view_render(struct render *r, const void *page, const void 
     visitor_view_close(&view.v);
 }
 
-static void mentions_title(struct buf *out, const void *page, const void *shared)
+static void mentions_title(struct buf *out, const struct live *live)
 {
-    (void)shared;
-    visitor_add_count(out, page);
+    visitor_add_count(out, live);
     buf_add(out, slice_of("Mentions"));
 }
 

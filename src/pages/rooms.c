@@ -190,12 +190,10 @@ static void rooms_view_render(struct render *r, const void *page, const void *sh
     visitor_view_close(&view.v);
 }
 
-static void rooms_title(struct buf *out, const void *page, const void *shared)
+static void rooms_title(struct buf *out, const struct live *live)
 {
-    const struct rooms_model *model = page;
-    (void)shared;
-    visitor_add_count(out, &model->visitor);
-    buf_add(out, slice_from(title_of(model->visitor.live->route)));
+    visitor_add_count(out, live);
+    buf_add(out, slice_from(title_of(live->route)));
 }
 
 static const struct view rooms_view = {

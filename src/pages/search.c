@@ -145,12 +145,10 @@ static void search_view_render(struct render *r, const void *page, const void *s
     visitor_view_close(&view.v);
 }
 
-static void search_title(struct buf *out, const void *page, const void *shared)
+static void search_title(struct buf *out, const struct live *live)
 {
-    const struct search_model *model = page;
-    struct slice words = words_of(model->visitor.live->route);
-    (void)shared;
-    visitor_add_count(out, &model->visitor);
+    struct slice words = words_of(live->route);
+    visitor_add_count(out, live);
     buf_add(out, words.len > 0 ? slice_of("Search: ") : slice_of("Search"));
     buf_add(out, words);
 }

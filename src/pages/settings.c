@@ -17,16 +17,16 @@ struct settings_page {
 #define settings_shared side_shared
 #include "settings.heex.h"
 
-static struct slice title_of(const struct visitor *visitor)
+static struct slice title_of(const struct page_route *route)
 {
-    return slice_from(visitor->live->route->form == FORM_ROOM ? "Room settings" : "Settings");
+    return slice_from(route->form == FORM_ROOM ? "Room settings" : "Settings");
 }
 
 static void settings_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct visitor *visitor = page;
     const struct page_route *route = visitor->live->route;
-    struct settings_page view = {.title = title_of(visitor)};
+    struct settings_page view = {.title = title_of(route)};
     visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));
     view.links_admin = view.v.is_admin && route->form != FORM_ROOM;
     if (route->posted != NULL) view.forms.text = route->posted->html;
@@ -34,11 +34,10 @@ static void settings_view_render(struct render *r, const void *page, const void 
     visitor_view_close(&view.v);
 }
 
-static void settings_title(struct buf *out, const void *page, const void *shared)
+static void settings_title(struct buf *out, const struct live *live)
 {
-    (void)shared;
-    visitor_add_count(out, page);
-    buf_add(out, title_of(page));
+    visitor_add_count(out, live);
+    buf_add(out, title_of(live->route));
 }
 
 static const struct view settings_view = {

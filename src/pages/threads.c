@@ -141,10 +141,9 @@ static void threads_view_render(struct render *r, const void *page, const void *
     visitor_view_close(&view.v);
 }
 
-static void threads_title(struct buf *out, const void *page, const void *shared)
+static void threads_title(struct buf *out, const struct live *live)
 {
-    (void)shared;
-    visitor_add_count(out, page);
+    visitor_add_count(out, live);
     buf_add(out, slice_of("Threads"));
 }
 

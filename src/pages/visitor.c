@@ -157,9 +157,9 @@ void visitor_view_close(struct visitor_view *view)
     my_rooms_close(&view->mine);
 }
 
-void visitor_add_count(struct buf *title, const struct visitor *visitor)
+void visitor_add_count(struct buf *title, const struct live *live)
 {
-    uint64_t unread = visitor->live->reader->title_count;
+    uint64_t unread = live->reader->title_count;
     if (unread > 99)
         buf_add(title, slice_of("(99+) "));
     else if (unread > 0)

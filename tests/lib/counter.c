@@ -37,10 +37,9 @@ static void handle_info(struct live *live, void *model, int kind, const struct p
 
 #include "counter.heex.h"
 
-static void title(struct buf *out, const void *page, const void *shared)
+static void title(struct buf *out, const struct live *live)
 {
-    (void)page;
-    (void)shared;
+    (void)live;
     buf_add(out, slice_of("Counter"));
 }
 

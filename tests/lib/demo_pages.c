@@ -140,10 +140,10 @@ static void room_handle_info(struct live *live, void *self, int kind, const stru
     }
 }
 
-static void room_title(struct buf *out, const void *self, const void *shared)
+static void room_title(struct buf *out, const struct live *live)
 {
-    const struct demo_room_page *page = self;
-    const struct demo_room_shared *tea = shared;
+    const struct demo_room_page *page = live->page;
+    const struct demo_room_shared *tea = live->topic->shared;
     if (page->unread > 0) buf_printf(out, "(%u) ", page->unread);
     buf_add(out, tea->room);
 }
@@ -170,10 +170,9 @@ static const struct page_event home_events[] = {
     {0},
 };
 
-static void home_title(struct buf *out, const void *self, const void *shared)
+static void home_title(struct buf *out, const struct live *live)
 {
-    (void)self;
-    (void)shared;
+    (void)live;
     buf_add(out, slice_of("Tea"));
 }
 
