@@ -2,14 +2,15 @@
 
 #include "base/ascii.h"
 #include "base/mem.h"
+#include "base/sorted.h"
 #include "base/text.h"
 #include "chat/markup/names.h"
 #include "chat/permissions.h"
 
 enum { BY_FIRST_NAME, BY_JOINED_NAME, BY_NAME, BY_LOGIN, CALLS }; /* the weakest first */
 
-struct entry { /* has what searches compare, so that they need not read the accounts */
-    struct sender_id id;
+struct entry {           /* has what searches compare, so that they need not read the accounts */
+    struct sender_id id; /* first, for id_compare */
     uint64_t login_look, name_look; /* look_of; 0 = it has no such name that counts */
     uint64_t calls[CALLS];          /* name_hash of each way to mention it; 0 unless it is active */
     uint64_t folded[CALLS];         /* `calls` after name_fold */
@@ -20,8 +21,8 @@ struct entry { /* has what searches compare, so that they need not read the acco
 };
 
 struct room_size {
-    struct room_id room;
-    uint32_t members; /* above 0 */
+    struct room_id room; /* first, for id_compare */
+    uint32_t members;    /* above 0 */
 };
 
 struct accounts {
@@ -117,41 +118,18 @@ static struct accounts *make_writable(struct accounts *accounts)
     return copy;
 }
 
-/* The place of the first entry whose id is not lower. */
-static size_t place_of(const struct accounts *accounts, const struct sender_id *id)
-{
-    size_t low = 0, high = accounts_count(accounts);
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (memcmp(&accounts->entries[middle].id, id, sizeof *id) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
 static const struct entry *find_entry(const struct accounts *accounts, const struct sender_id *id)
 {
-    size_t place = place_of(accounts, id);
-    if (place == accounts_count(accounts)) return NULL;
-    return sender_id_equal(&accounts->entries[place].id, id) ? &accounts->entries[place] : NULL;
+    if (accounts == NULL) return NULL;
+    return bsearch(id, accounts->entries, accounts->count, sizeof(struct entry), id_compare);
 }
 
 /* Sets `place` to that of the first room whose id is not lower. Returns true if it is this one. */
 static bool find_size(const struct accounts *accounts, const struct room_id *room, size_t *place)
 {
-    size_t high = accounts->rooms_count;
-    for (*place = 0; *place < high;) {
-        size_t middle = *place + (high - *place) / 2;
-        int order = memcmp(&accounts->rooms[middle].room, room, sizeof *room);
-        if (order < 0)
-            *place = middle + 1;
-        else
-            high = middle;
-    }
-    return high < accounts->rooms_count &&
-           memcmp(&accounts->rooms[high].room, room, sizeof *room) == 0;
+    size_t count = accounts->rooms_count;
+    *place = sorted_place(room, accounts->rooms, count, sizeof *accounts->rooms, id_compare);
+    return *place < count && id_compare(&accounts->rooms[*place].room, room) == 0;
 }
 
 /* Counts the account into its rooms, or out of them. */
@@ -187,7 +165,8 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
 {
     const struct account *account = account_of(bytes);
     struct accounts *table = *accounts = make_writable(*accounts);
-    size_t place = place_of(table, &account->id);
+    size_t place =
+        sorted_place(&account->id, table->entries, table->count, sizeof(struct entry), id_compare);
     struct entry *entry = &table->entries[place];
     count_rooms(table, account, true);
     if (find_entry(table, &account->id) != NULL) {

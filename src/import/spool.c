@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/reserve.h"
+#include "base/sorted.h"
 
 enum { TAIL_MAX = 256 * 1024 };
 
@@ -94,15 +95,8 @@ void spool_sort(struct spool *spool)
 
 struct spool_item *spool_find(const struct spool *spool, struct spool_item wanted)
 {
-    size_t low = 0, high = spool->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (compare(&spool->items[middle], &wanted) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (low == spool->count) return NULL;
-    wanted.order = spool->items[low].order;
-    return compare(&spool->items[low], &wanted) == 0 ? &spool->items[low] : NULL;
+    size_t place = sorted_place(&wanted, spool->items, spool->count, sizeof wanted, compare);
+    if (place == spool->count) return NULL;
+    wanted.order = spool->items[place].order;
+    return compare(&spool->items[place], &wanted) == 0 ? &spool->items[place] : NULL;
 }

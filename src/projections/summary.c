@@ -1,6 +1,7 @@
 #include "projections/summary.h"
 
 #include "base/mem.h"
+#include "base/sorted.h"
 #include "chat/marker.h"
 
 /* ---- the filter ---- */
@@ -29,15 +30,8 @@ bool summary_may_have(const struct summary *summary, uint64_t room)
 /* The place of the room's row, or of the next one. */
 static size_t place_of(const struct summary *summary, uint64_t room)
 {
-    size_t from = 0, to = summary->count;
-    while (from < to) {
-        size_t middle = (from + to) / 2;
-        if (summary->rows[middle].room < room)
-            from = middle + 1;
-        else
-            to = middle;
-    }
-    return from;
+    return sorted_place(&room, summary->rows, summary->count, sizeof *summary->rows,
+                        short_id_compare);
 }
 
 struct unread summary_of(const struct summary *summary, uint64_t room)

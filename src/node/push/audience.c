@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/crypto.h"
+#include "base/sorted.h"
 #include "chat/changes.h"
 #include "chat/credentials.h"
 #include "node/push/payload.h"
@@ -163,19 +164,6 @@ static void add_devices(struct audience *audience, const struct account *account
     }
 }
 
-static size_t first_follower(const struct follower *all, size_t count, const struct room_id *room)
-{
-    size_t low = 0, high = count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (id_compare(&all[middle].room, room) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
 void audience_add(struct audience *audience, const struct event *message, struct sender *sender)
 {
     struct inbox_reader *people = (void *)audience->people.at;
@@ -192,7 +180,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
     }
     if (is_only_in_thread(message)) return;
     push.is_mention = false;
-    for (size_t i = first_follower(followers, count, &push.room);
+    for (size_t i = sorted_place(&push.room, followers, count, sizeof *followers, id_compare);
          i < count && id_compare(&followers[i].room, &push.room) == 0; i++) {
         const struct account *account = followers[i].account;
         struct inbox_reader reader = reader_of(audience, account);
