@@ -226,8 +226,7 @@ static struct slice private_key(struct task *task, const struct room_id *id)
 static void report_lone_room(struct task *task)
 {
     struct id_list people;
-    struct room_id id;
-    room_id_of(&id, task->room);
+    struct room_id id = room_id_of(task->room);
     if (take_people(task, &people)) check_places(task, &people, &id, false);
     struct errmsg cause = task->outcome.message;
     errmsg_set(&task->outcome.message, "The room was created, but only you are in it. %s",

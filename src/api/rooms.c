@@ -168,14 +168,13 @@ void handle_room_change(struct request_context *ctx, const struct http_request *
 
 void handle_members(struct request_context *ctx, const struct http_request *request)
 {
-    struct room_id room;
     if (access_is_old(ctx) || acting_lacks_room(ctx)) return;
     /* For compatibility, parameters that follow "after" are ignored. */
     bool is_paged = slice_starts(request->query, slice_of("after="));
     const struct params *query =
         input_query(ctx, request, list_fields, is_paged ? QUERY_LENIENT : QUERY_STRICT);
     if (query == NULL) return;
-    room_id_of(&room, room_access_name(ctx->room));
+    struct room_id room = room_id_of(room_access_name(ctx->room));
     struct list list = list_members(ctx->accounts, &room);
     size_t place = list_after(&list, params_get(query, "after"));
     struct buf *body = context_begin_json(ctx);

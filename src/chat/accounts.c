@@ -213,13 +213,12 @@ struct account_erasures accounts_apply(struct accounts **accounts, const struct 
 bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
                             size_t *place, struct id_list *ids)
 {
-    struct room_id room;
     bool is_for_all = event->kind == EVENT_TIME_SET_BACK;
     if (!is_for_all && event->kind != EVENT_ROOM_DELETED) {
         if (*place == 0) account_subjects(ids, event);
         return (*place)++ == 0;
     }
-    room_id_of(&room, event->room);
+    struct room_id room = room_id_of(event->room);
     for (ids->count = 0; *place < accounts_count(accounts) && ids->count < ID_LIST_MAX; ++*place) {
         const struct account *account = accounts_at(accounts, *place);
         if (is_for_all || account_membership(account, &room) != NULL)

@@ -108,7 +108,7 @@ static struct room *add_room(struct bot_rooms *rooms, const struct event *event)
 {
     struct room *room = mem_new(sizeof *room);
     *room = (struct room){.founder = event->sender_id, .renamed = NEVER};
-    room_id_of(&room->id, event->room);
+    room->id = room_id_of(event->room);
     add_name(rooms, room, event->room, event->number);
     room->current = room->names;
     return room;

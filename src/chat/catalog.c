@@ -65,7 +65,7 @@ static struct shared *card_new(const struct chat_room *room)
                                .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
                                .last_sender_id = room->last_sender_id,
                                .last_is_line = last_is_line};
-    room_id_of(&card->id, key);
+    card->id = room_id_of(key);
     card->key = slice_keep(&at, key);
     card->state = room_state_read(slice_keep(&at, value));
     card->name = room_state_name(&card->state, card->key);
@@ -212,8 +212,7 @@ void catalog_update(struct catalog **catalog, const struct chat_room *stale)
         put(table, sorted, &card->id, bytes);
         for (struct slice names = card->state.names;
              names.len > 0 && !room_is_private(card->key);) {
-            struct room_id alias;
-            room_id_of(&alias, slice_cut(&names, ' '));
+            struct room_id alias = room_id_of(slice_cut(&names, ' '));
             if (id_compare(&alias, &card->id) != 0) put(table, sorted, &alias, bytes);
         }
         shared_unref(bytes);
@@ -238,9 +237,8 @@ uint64_t catalog_version(const struct catalog *catalog)
 
 const struct room_card *catalog_find(const struct catalog *catalog, struct slice name)
 {
-    struct room_id id;
     if (catalog == NULL) return NULL;
-    room_id_of(&id, name);
+    struct room_id id = room_id_of(name);
     const struct room_card *card = catalog_find_id(catalog, &id);
     return card != NULL && room_is_private(card->key) == room_is_private(name) ? card : NULL;
 }

@@ -328,8 +328,7 @@ static uint32_t pay(struct rate *rate, const struct sender_id *payer, const stru
 static uint32_t pay_as_bot(struct chat *chat, const struct command *command, uint64_t now_ms)
 {
     struct sender_id in_room = command->sender_id;
-    struct room_key room;
-    room_key_of(&room, command->room);
+    struct room_key room = room_key_of(command->room);
     for (size_t i = 0; i < sizeof room.bytes; i++)
         in_room.bytes[i] ^= room.bytes[i];
     uint32_t wait_ms = rate_wait(&chat->bot_rate, &command->sender_id, now_ms, command->retried);

@@ -122,23 +122,22 @@ void sender_id_of_webhook(struct sender_id *id, struct slice name)
 }
 
 /* One message or rendering needs the same id many times, so each thread remembers its last. */
-void room_id_of(struct room_id *id, struct slice room)
+struct room_id room_id_of(struct slice room)
 {
     static _Thread_local struct {
         char room[ROOM_MAX];
         size_t len; /* 0 = none yet */
         struct room_id id;
     } last;
-    if (last.len > 0 && slice_equal(room, slice_make(last.room, last.len))) {
-        *id = last.id;
-        return;
-    }
-    if (!slice_starts(room, slice_of("~")) || !slice_to_bytes(slice_skip(room, 1), id, sizeof *id))
-        short_hash(id->bytes, slice_of("livetea room\n"), room);
-    if (room.len == 0 || room.len > sizeof last.room) return;
+    if (last.len > 0 && slice_equal(room, slice_make(last.room, last.len))) return last.id;
+    struct room_id id;
+    if (!slice_starts(room, slice_of("~")) || !slice_to_bytes(slice_skip(room, 1), &id, sizeof id))
+        short_hash(id.bytes, slice_of("livetea room\n"), room);
+    if (room.len == 0 || room.len > sizeof last.room) return id;
     memcpy(last.room, room.at, room.len);
     last.len = room.len;
-    last.id = *id;
+    last.id = id;
+    return id;
 }
 
 void room_id_of_direct(struct room_id *id, const struct sender_id *people, size_t count)
@@ -146,11 +145,10 @@ void room_id_of_direct(struct room_id *id, const struct sender_id *people, size_
     short_hash(id->bytes, slice_of("livetea direct\n"), slice_make(people, count * sizeof *people));
 }
 
-void room_key_of(struct room_key *key, struct slice room)
+struct room_key room_key_of(struct slice room)
 {
-    struct room_id id;
-    room_id_of(&id, room);
-    *key = room_key_of_id(&id);
+    struct room_id id = room_id_of(room);
+    return room_key_of_id(&id);
 }
 
 uint64_t ip_number(struct slice address)

@@ -100,9 +100,9 @@ void sender_id_of_api(struct sender_id *id, struct slice name);
 /* For an outgoing webhook, whose cursor is kept among the read markers. */
 void sender_id_of_webhook(struct sender_id *id, struct slice name);
 
-void room_id_of(struct room_id *id, struct slice room);
+struct room_id room_id_of(struct slice room);
 void room_id_of_direct(struct room_id *id, const struct sender_id *people, size_t count);
-void room_key_of(struct room_key *key, struct slice room);
+struct room_key room_key_of(struct slice room);
 
 static inline struct room_key room_key_of_id(const struct room_id *id)
 {

@@ -92,9 +92,8 @@ static unsigned first_flags(const struct sender_id *account, const struct event 
 size_t memberships_apply(struct membership *all, size_t count, const struct sender_id *account,
                          const struct event *event)
 {
-    struct room_id room;
     size_t place = 0;
-    room_id_of(&room, event->room);
+    struct room_id room = room_id_of(event->room);
     while (place < count && id_compare(&all[place].room, &room) < 0)
         place++;
     bool is_member = place < count && id_compare(&all[place].room, &room) == 0;

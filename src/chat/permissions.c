@@ -33,10 +33,9 @@ struct principal principal_of(const struct account *account)
 bool may_read_room(const struct accounts *accounts, const struct principal *principal,
                    struct slice room)
 {
-    struct room_id id;
     if (!room_is_private(room) || principal->kind == PRINCIPAL_OPERATOR) return true;
     if (principal->kind != PRINCIPAL_ACCOUNT && principal->kind != PRINCIPAL_BOT) return false;
-    room_id_of(&id, room);
+    struct room_id id = room_id_of(room);
     const struct membership *membership =
         account_membership(accounts_find(accounts, &principal->id), &id);
     return membership != NULL && (membership->flags & MEMBERSHIP_PRIVATE) != 0;

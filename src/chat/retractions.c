@@ -3,7 +3,7 @@
 void retractions_apply(struct retractions *retractions, const struct event *event)
 {
     if (!is_roomless_kind(event->kind) && !kind_has(event->kind, KIND_HARMLESS))
-        room_id_of(&retractions->rooms[retractions->count++ % RETRACTIONS_MAX], event->room);
+        retractions->rooms[retractions->count++ % RETRACTIONS_MAX] = room_id_of(event->room);
     /* The person's name may be in any room. An overflow concerns them all. */
     if (event->kind == EVENT_ACCOUNT_ERASED) retractions->count += RETRACTIONS_MAX + 1;
 }

@@ -147,7 +147,7 @@ static enum chat_rejection judge_creation(const struct judging *judging)
     if (judging->card != NULL) return CHAT_ROOM_EXISTS;
     if (!room_fits_cluster(judging->chat, command->format, command->text.len > 0))
         return CHAT_ROOMS_FULL;
-    room_id_of(&id, command->room);
+    id = room_id_of(command->room);
     (void)id_list_read(&people, command->text);
     if (people.count == 0 && judging->sender->role == ROLE_OPERATOR)
         return unless(!room_is_private(command->room), CHAT_NEEDS_PERSON);

@@ -37,7 +37,7 @@ static void note_members(struct import *import, const struct event *event)
         origin = event->is_imported ? ORIGIN_LEFT : ORIGIN_REMOVED;
     else if (!room_is_private(event->room))
         return;
-    room_id_of(&key.room, event->room);
+    key.room = room_id_of(event->room);
     membership_subjects(&people, event);
     for (size_t i = 0; i < people.count; i++) {
         key.account = people.ids[i];
@@ -130,7 +130,7 @@ void known_take_room(struct import *import, struct room *room, struct slice key)
     room->is_known = true;
     text_copy(room->key, sizeof room->key, key);
     text_copy(room->name, sizeof room->name, card == NULL ? key : card->name);
-    room_id_of(&room->id, key);
+    room->id = room_id_of(key);
     if (room_is_private(key))
         room->kind = card != NULL && card_is_direct(card) ? ROOM_DIRECT : ROOM_PRIVATE;
 }

@@ -42,7 +42,7 @@ static int on_event(void *owner, const struct event *event, struct shared *bytes
     past->used_ts[past->messages_count] = ts_of(event);
     struct past_message *message = &past->messages[past->messages_count++];
     *message = (struct past_message){.id = event->id, .number = event->number};
-    room_key_of(&message->room, event->room);
+    message->room = room_key_of(event->room);
     return 0;
 }
 

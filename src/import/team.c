@@ -270,7 +270,7 @@ static bool create_private(struct import *import, struct room *room)
 static bool create_public(struct import *import, struct room *room)
 {
     text_copy(room->key, sizeof room->key, slice_from(room->name));
-    room_id_of(&room->id, slice_from(room->key));
+    room->id = room_id_of(slice_from(room->key));
     if (!create_as(import, room, room->creator)) {
         room->creator = NULL;
         if (!writer_in_room(import, NULL, room, EVENT_ROOM_CREATED, slice_of("")))

@@ -211,8 +211,7 @@ int unread_settle(struct import *import)
         qsort(past->messages, past->messages_count, sizeof *past->messages, by_room);
     }
     for (const struct chat_room *room = chat->rooms; room != NULL; room = room->hh.next) {
-        struct room_key key;
-        room_key_of(&key, chat_room_name(room));
+        struct room_key key = room_key_of(chat_room_name(room));
         key = marker_of_edits(key);
         *table_at(&settling.edits, slice_make(&key, sizeof key)) = 1;
     }

@@ -34,13 +34,12 @@ uint32_t kept_add(const struct live *live, forget_fn forget)
 {
     const struct page_host *host = page_host(live->host);
     struct page_socket *socket = page_socket_of(live->channel);
-    struct room_id room;
     if (live->route->room_len == 0) return 0;
     struct slice key = route_room(live->route);
     if (!may_read_room(page_accounts(live->host), &live->session->principal, key)) return 0;
     /* The copy would miss a retraction that is reported already, but not sent yet. */
     if (host->is_sent == NULL || !host->is_sent(host->owner, key)) return 0;
-    room_id_of(&room, key);
+    struct room_id room = room_id_of(key);
     if (socket->kept == NULL) socket->kept = mem_new(sizeof *socket->kept);
     struct kept_room *place = place_for(socket->kept, &room);
     drop(live->channel, place, forget);

@@ -24,7 +24,7 @@ void sidebar_room_name(struct sidebar_room *room, struct slice name, struct slic
 {
     room->name = name;
     room->path = path;
-    room_key_of(&room->key, name);
+    room->key = room_key_of(name);
     int len = snprintf(mark, ROOM_MARK + 1, "r-%08" PRIx64, hash_fnv1a(name) >> 32);
     room->mark = slice_make(mark, (size_t)len);
 }

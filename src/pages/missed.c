@@ -43,8 +43,7 @@ static uint64_t line_from(const struct room_shared *shared, uint64_t from, bool 
 /* Has the reader marked this message of the open room as unread? */
 static bool is_marked(const struct live *live, uint64_t seq)
 {
-    struct room_key room;
-    room_key_of(&room, route_room(live->route));
+    struct room_key room = room_key_of(route_room(live->route));
     return marker_is_back_at(reader_position(live, &room), seq);
 }
 
@@ -94,8 +93,7 @@ static void put_line(struct missed *missed, const struct live *live,
 
 static uint64_t unseen_from(const struct live *live)
 {
-    struct room_id id;
-    room_id_of(&id, route_room(live->route));
+    struct room_id id = room_id_of(route_room(live->route));
     struct room_key room = room_key_of_id(&id);
     return first_unread(reader_position(live, &room), account_membership(page_account(live), &id));
 }
@@ -109,8 +107,7 @@ static void keep_lowest(void *seq, const struct inbox_item *item)
  * were mentioned. Otherwise nothing. */
 static void begin_first_visit(struct live *live, const struct room_shared *shared)
 {
-    struct room_key room;
-    room_key_of(&room, shared->room);
+    struct room_key room = room_key_of(shared->room);
     if (reader_position(live, &room) != 0) return;
     uint64_t from = unseen_from(live) == 0 ? shared->seq + 1 : unseen_from(live);
     struct inbox_reader reader = reader_inbox(live);

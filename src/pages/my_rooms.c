@@ -351,11 +351,10 @@ static void see_item(void *owner, const struct inbox_item *item)
 {
     struct seeing *seeing = owner;
     const struct live *live = seeing->counting->live;
-    struct room_key room;
     bool is_in_sight =
         item->thread == 0 ? reader_looks(live) : item->thread == live->reader->thread;
     if (is_in_sight && item->since != item->number) {
-        room_key_of(&room, route_room(live->route));
+        struct room_key room = room_key_of(route_room(live->route));
         room = marker_of_edits(room);
         page_mark(live, &room, item->since + 1);
     }

@@ -15,7 +15,7 @@ void *room_shared_new(const struct shared_options *options)
 
     if (room.len > 0) memcpy(shared->room_bytes, room.at, room.len);
     shared->room = slice_make(shared->room_bytes, room.len);
-    room_id_of(&shared->id, shared->room);
+    shared->id = room_id_of(shared->room);
     shared->ui_title = options->ui_title;
     shared->zone = options->zone;
     shared->bodies = options->bodies;

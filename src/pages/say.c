@@ -377,7 +377,7 @@ static void on_find(struct live_event *event)
                                     .host = host,
                                     .add_face = person_add_face};
     query.wants_outsiders = json_flag(event->payload, "outsiders");
-    if (event->live != NULL) room_id_of(&query.room, route_room(event->live->route));
+    if (event->live != NULL) query.room = room_id_of(route_room(event->live->route));
     LOCAL_BUF(response, RESPONSE_MAX);
     buf_add_char(&response, '{');
     if (query.reader != NULL) {
@@ -432,7 +432,7 @@ static void on_follow(struct live_event *event)
     followed->count = 0;
     for (size_t i = 0; i < json_count(rooms) && followed->count < FOLLOWED_MAX; i++) {
         if (read_room(&route, event->channel, json_at(rooms, i)))
-            room_id_of(&followed->rooms[followed->count++], route_room(&route));
+            followed->rooms[followed->count++] = room_id_of(route_room(&route));
     }
 }
 

@@ -44,8 +44,7 @@ uint64_t recent_position(const struct recent_positions *recent, const struct roo
 
 static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t seq), uint64_t seq)
 {
-    struct room_key room;
-    room_key_of(&room, route_room(live->route));
+    struct room_key room = room_key_of(route_room(live->route));
     uint64_t position = to(reader_position(live, &room), seq);
     recent_remember(&live->reader->recent, &room, position);
     page_read(live, position);
@@ -136,7 +135,6 @@ void reader_begin(const struct live *live, uint64_t number)
 
 uint64_t reader_room(const struct live *live)
 {
-    struct room_key room;
-    room_key_of(&room, route_room(live->route));
+    struct room_key room = room_key_of(route_room(live->route));
     return short_id(&room);
 }

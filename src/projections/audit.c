@@ -72,10 +72,9 @@ int audit_read(struct audit *audit, const struct projections *projections,
     const struct audit_row *row;
     for (audit->count = 0; (row = tree_next(&range)) != NULL && audit->count < AUDIT_PAGE;) {
         struct audit_entry *entry = &audit->entries[audit->count++];
-        struct room_id id;
         int rv = audit_entry_read(entry, reader, ~row->order);
         if (rv != 0) return rv;
-        room_id_of(&id, slice_from(entry->room));
+        struct room_id id = room_id_of(slice_from(entry->room));
         const struct room_row *room = projections_room(projections, short_id(&id));
         entry->is_direct = room != NULL && room->is_direct;
     }

@@ -441,9 +441,8 @@ static bool is_mentioned(const struct inbox_reader *reader, uint64_t room,
 
 bool inbox_concerns(const struct inbox_reader *reader, const struct event *event)
 {
-    struct room_key key;
     struct looking looking;
-    room_key_of(&key, event->room);
+    struct room_key key = room_key_of(event->room);
     uint64_t room = short_id(&key);
     if (sender_id_equal(&event->sender_id, reader->id)) return false;
     if (is_mentioned(reader, room, event)) return true;

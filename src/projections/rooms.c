@@ -24,8 +24,7 @@ static void cut(struct projecting *p, struct room_row *room)
 void project_room(struct projecting *p)
 {
     const struct event *event = p->event;
-    struct room_id id;
-    room_id_of(&id, event->room);
+    struct room_id id = room_id_of(event->room);
     struct room_row key = {.room = short_id(&id)};
     struct room_row *room = tree_open(&p->tables[TABLE_ROOMS], &key);
     room->id = id;

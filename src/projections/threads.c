@@ -182,8 +182,7 @@ bool threads_is_followed(const struct projections *projections, const struct sen
                          const struct event *first)
 {
     const struct tree *tables = projections->tables;
-    struct room_key key;
-    room_key_of(&key, first->room);
+    struct room_key key = room_key_of(first->room);
     struct follower_row row = follower_of(tables, short_id(id), short_id(&key), first->number);
     bool is_own = sender_id_equal(&first->sender_id, id) ||
                   tree_find(&tables[TABLE_PARTNERS], &(struct partner_row){row.room, row.person});

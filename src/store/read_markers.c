@@ -452,7 +452,7 @@ void markers_fit(struct read_markers *markers, const struct chat *chat)
                              .all = mem_new_array(2 * chat->rooms_count + 1, sizeof *ends.all)};
     ends.all[ends.count++].seq = chat->number; /* marker_of_all */
     for (const struct chat_room *room = chat->rooms; room != NULL; room = room->hh.next) {
-        room_key_of(&ends.all[ends.count].room, chat_room_name(room));
+        ends.all[ends.count].room = room_key_of(chat_room_name(room));
         ends.all[ends.count + 1].room = marker_of_edits(ends.all[ends.count].room);
         ends.all[ends.count++].seq = room->seq;
         ends.all[ends.count++].seq = chat->number;

@@ -83,8 +83,7 @@ static void add_text(struct building *building, struct slice room, struct slice 
 {
     struct search_filter *filter = building->filter;
     struct search_hash hash = {.seed = filter->seed};
-    struct room_id id;
-    room_id_of(&id, room);
+    struct room_id id = room_id_of(room);
     if (room_is_private(room)) {
         hash.key = key_of(&id);
         building->has_private = true;
@@ -160,8 +159,7 @@ static void drop_blocks(struct search_filter *filter, struct group *group, uint6
  * edits, which may be in later blocks. */
 static void forget(struct search_filter *filter, struct slice room, uint64_t first, uint64_t last)
 {
-    struct room_id id;
-    room_id_of(&id, room);
+    struct room_id id = room_id_of(room);
     for (size_t place = (size_t)(first / GROUP); place < filter->groups_count; place++) {
         struct group *group = &filter->groups[place];
         uint64_t blocks = 0;
@@ -326,9 +324,8 @@ static void list_rooms(struct filter_query *query, const struct search *search,
 {
     const struct account *account =
         principal == NULL ? NULL : accounts_find(search->accounts, &principal->id);
-    struct room_id only;
     uint64_t key = 0;
-    room_id_of(&only, search->room);
+    struct room_id only = room_id_of(search->room);
     if (!room_is_private(search->room)) buf_append(&query->keys, &key, sizeof key);
     query->reads_all_private = principal != NULL && principal->kind == PRINCIPAL_OPERATOR;
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {

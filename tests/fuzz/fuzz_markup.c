@@ -24,7 +24,7 @@ static struct accounts *make_accounts(void)
         snprintf(account->name, sizeof account->name, "%s", names[i]);
         account->memberships_count = 1;
         account->memberships[0] = (struct membership){.flags = 0};
-        room_id_of(&account->memberships[0].room, slice_of("ops"));
+        account->memberships[0].room = room_id_of(slice_of("ops"));
         accounts_put(&accounts, bytes);
     }
     return accounts;

@@ -164,8 +164,7 @@ static void host_typing(void *owner, struct live *live)
 
 void fake_host_read(struct fake_host *fake, struct slice name, uint64_t seq)
 {
-    struct room_key room;
-    room_key_of(&room, name);
+    struct room_key room = room_key_of(name);
     for (size_t i = 0; i < FAKE_POSITIONS; i++) {
         struct fake_position *position = &fake->positions[i];
         bool is_free = position->seq == 0;
@@ -281,8 +280,7 @@ struct session fake_identity(const struct fake_host *fake, struct slice session,
 void fake_host_project(struct fake_host *fake, struct slice room, uint64_t count, uint64_t first,
                        uint64_t last)
 {
-    struct room_key key;
-    room_key_of(&key, room);
+    struct room_key key = room_key_of(room);
     struct tree *lines = &fake->projections.tables[TABLE_LINES];
     const struct lines_row of_room = {.room = short_id(&key)}, *row;
     while ((row = tree_first(lines, &of_room, 1)) != NULL)

@@ -107,7 +107,7 @@ static size_t room_of(struct oracle *oracle, struct slice key)
     assert(oracle->rooms_count < ORACLE_ROOMS);
     struct oracle_room *room = &oracle->rooms[oracle->rooms_count];
     memcpy(room->key, key.at, key.len);
-    room_key_of(&room->marker, key);
+    room->marker = room_key_of(key);
     room->is_private = key.at[0] == '~';
     return oracle->rooms_count++;
 }

@@ -386,14 +386,13 @@ static void a_room_keeps_its_description(void **state)
 static uint64_t count_lines(struct fixture *fixture, uint64_t seq)
 {
     struct projections projections;
-    struct room_key room;
     append(fixture, 1, fixture->count);
     struct event_reader *reader = begin_reading(fixture);
     projections_init(&projections);
     assert_int_equal(
         replay_events(&(struct replay){.projections = &projections, .reader = reader}, EVENTS_MAX),
         0);
-    room_key_of(&room, slice_of("tea"));
+    struct room_key room = room_key_of(slice_of("tea"));
     uint64_t count = lines_count(&projections, short_id(&room), ANYBODY, seq);
     projections_close(&projections);
     event_reader_close(reader);
@@ -1135,7 +1134,6 @@ static void a_reply_that_comes_without_its_text_is_not_listed(void **state)
 static void removing_a_placeholder_takes_the_line_of_the_real_sender(void **state)
 {
     struct projections projections;
-    struct room_id room;
     struct event message = {.number = 1, .seq = 1, .room = slice_of("tea"), .sender_id = {{7}}};
     struct event removal = {
         .kind = EVENT_MESSAGE_REMOVED, .number = 2, .about = 1, .seq = 1, .room = message.room};
@@ -1144,7 +1142,7 @@ static void removing_a_placeholder_takes_the_line_of_the_real_sender(void **stat
     (void)state;
     fact.about.is_unreadable = true;
     fact.about.sender_id = sender_id_unknown();
-    room_id_of(&room, message.room);
+    struct room_id room = room_id_of(message.room);
     projections_init(&projections);
     projections_apply(&projections, &(struct fact){.event = &message}, NULL);
     assert_int_equal(lines_count(&projections, short_id(&room), sender, 1), 1);

@@ -140,8 +140,7 @@ static void the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_i
 static void a_deleted_room_loses_its_members_names_and_texts(void **state)
 {
     struct fixture *fixture = *state;
-    struct room_id id;
-    room_id_of(&id, slice_of("tea"));
+    struct room_id id = room_id_of(slice_of("tea"));
     begin_team(fixture);
     for (unsigned person = LISA; person < LISA + ID_LIST_MAX + 5; person++) {
         struct sender_id member = id_of_person(person);

@@ -73,8 +73,8 @@ static int begin(void **state)
     fixture.socket.followed = &fixture.followed;
     fixture.live = (struct live){
         .host = &fixture.host.live, .channel = &fixture.socket.channel, .session = &fixture.kari};
-    room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("ops"));
-    room_id_of(&fixture.followed.rooms[fixture.followed.count++], slice_of("the bar"));
+    fixture.followed.rooms[fixture.followed.count++] = room_id_of(slice_of("ops"));
+    fixture.followed.rooms[fixture.followed.count++] = room_id_of(slice_of("the bar"));
     return 0;
 }
 

@@ -108,8 +108,8 @@ static int setup(void **state)
 {
     (void)state;
     memset(&fixture, 0, sizeof fixture);
-    room_key_of(&tea, slice_of("tea"));
-    room_key_of(&cake, slice_of("cake"));
+    tea = room_key_of(slice_of("tea"));
+    cake = room_key_of(slice_of("cake"));
     fixture.table = markers_new();
     assert_int_equal(uv_loop_init(&fixture.thread.loop), 0);
     page_markers_init(&fixture.markers, &fixture.thread);

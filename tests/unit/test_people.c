@@ -34,7 +34,7 @@ static void put(struct accounts **accounts, size_t number, const char *login, co
     snprintf(account->name, sizeof account->name, "%s", name);
     account->memberships_count = 1;
     account->memberships[0] = (struct membership){.flags = 0};
-    room_id_of(&account->memberships[0].room, slice_of("tea"));
+    account->memberships[0].room = room_id_of(slice_of("tea"));
     accounts_put(accounts, bytes);
 }
 

@@ -24,8 +24,8 @@ static struct read_markers *make(void)
 
 static int setup(void **state)
 {
-    room_key_of(&tea, slice_of("tea"));
-    room_key_of(&cake, slice_of("cake"));
+    tea = room_key_of(slice_of("tea"));
+    cake = room_key_of(slice_of("cake"));
     *state = make();
     return 0;
 }

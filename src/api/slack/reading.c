@@ -73,7 +73,7 @@ static struct room_card card_of(const struct request_context *ctx, struct slice 
 {
     const struct room_card *known = catalog_find(ctx->catalog, key);
     struct room_card card = {.key = key, .name = key};
-    room_id_of(&card.id, key);
+    card.id = room_id_of(key);
     return known != NULL ? *known : card;
 }
 

@@ -159,7 +159,7 @@ void mentions_find(struct buf *list, const struct command *command, const struct
         .accounts = accounts,
         .edited = edited,
         .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
-    room_id_of(&listing.room, command->room);
+    listing.room = room_id_of(command->room);
     make_list(&listing, add_new);
     assert(!list->overflowed);
 }
@@ -176,8 +176,7 @@ bool mentions_lack_active(struct slice list)
 static void find_active(struct buf *ids, const struct command *command,
                         const struct accounts *accounts, struct slice active)
 {
-    struct room_id room;
-    room_id_of(&room, command->room);
+    struct room_id room = room_id_of(command->room);
     for (; active.len > 0; active = slice_skip(active, ID)) {
         const struct sender_id *id = (const void *)active.at;
         const struct membership *membership =

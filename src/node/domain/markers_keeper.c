@@ -31,7 +31,7 @@ void markers_keeper_wrote(struct markers_keeper *keeper, const struct event *eve
     if (!slice_equal(event->room, slice_make(keeper->room, keeper->room_len))) {
         keeper->room_len = event->room.len;
         memcpy(keeper->room, event->room.at, event->room.len);
-        room_id_of(&keeper->room_id, event->room);
+        keeper->room_id = room_id_of(event->room);
     }
     const struct written written = {
         .sender_id = event->sender_id, .room = keeper->room_id, .seq = event->seq};

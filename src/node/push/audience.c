@@ -170,7 +170,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
     const struct follower *followers = (const void *)audience->followers.at;
     size_t count = audience->followers.len / sizeof *followers;
     struct push push = {.number = message->number, .is_mention = true};
-    room_id_of(&push.room, message->room);
+    push.room = room_id_of(message->room);
     bool mentions = projections_may_notify(&audience->view->projections, message);
     for (size_t i = 0; mentions && i < audience->people.len / sizeof *people; i++) {
         struct inbox_reader *reader = &people[i];

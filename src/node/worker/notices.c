@@ -108,8 +108,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
                             .room = slice_make(room->name, room->name_len),
                             .sender = slice_make(room->sender, room->sender_len),
                             .preview = slice_make(room->preview, room->preview_len)};
-    struct room_id id;
-    room_id_of(&id, notice.room);
+    struct room_id id = room_id_of(notice.room);
     if (is_followed(page_socket_of(live->channel)->followed, &id) && room->last_is_line &&
         is_unread(live, &id, room->messages) &&
         !slice_equal(notice.sender, session_name(live->session)))

@@ -146,7 +146,7 @@ void page_markers_take(struct page_markers *markers, const struct markers_msg *m
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live)
 {
     *reading = (struct reading){.live = live};
-    if (live->route->room_len > 0) room_key_of(&reading->room, route_room(live->route));
+    if (live->route->room_len > 0) reading->room = room_key_of(route_room(live->route));
     DL_APPEND(markers->all, reading);
 }
 

@@ -85,12 +85,11 @@ static void finish(struct command_msg *msg)
 static bool wants_to_join(const struct command_msg *msg)
 {
     const struct command *sent = &msg->request.command;
-    struct room_id room;
     if (msg->source == SOURCE_PROGRAM || msg->response.kind != RESPONSE_ACCEPTED ||
         sent->kind != EVENT_MESSAGE_SENT || msg->principal.kind != PRINCIPAL_ACCOUNT ||
         msg->thread->is_draining || room_is_private(sent->room))
         return false;
-    room_id_of(&room, sent->room);
+    struct room_id room = room_id_of(sent->room);
     const struct account *account = accounts_find(msg->thread->accounts, &sent->sender_id);
     return account_membership(account, &room) == NULL;
 }

@@ -265,11 +265,10 @@ static void send_notices(struct viewers *viewers)
 {
     struct shared **waiting = (void *)viewers->notices.at;
     struct event event;
-    struct room_id room;
     if (viewers->notices.len == 0) return;
     int rv = event_decode(&event, shared_slice(waiting[0]), NULL);
     assert(rv == 0);
-    room_id_of(&room, event.room);
+    struct room_id room = room_id_of(event.room);
     if (viewers->to_notify == NULL) viewers->to_notify = viewers->all;
     for (int i = 0; i < CHECKS_PER_TURN && viewers->to_notify != NULL; i++) {
         struct viewer *viewer = viewers->to_notify;
