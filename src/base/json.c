@@ -5,7 +5,6 @@
 
 #include <math.h>
 #include <pthread.h>
-#include <stdio.h>
 
 /* jansson's names clash with our enum json_type and with two of our functions. */
 #define json_type jansson_type

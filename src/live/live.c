@@ -144,7 +144,7 @@ static void send_changes(struct live *live, const struct live_ref *ref, live_ren
     render_init(&r, RENDER_DIFF, RENDER_PRIVATE | (has_stream ? RENDER_STREAM : 0u), out);
     r.private_hashes = live->hashes;
     r.rows = &live->rows;
-    r.stream_at = (int)live->stream_at;
+    r.stream_at = 0; /* see live_stream */
     render(&r, live->page, has_stream ? live->stream_shared : live->topic->shared);
 
     bool changed = add_title(live, &r, false) || r.changed;
@@ -505,10 +505,9 @@ void live_redirect(struct live *live, struct slice to)
     go(live, LIVE_REDIRECT, to);
 }
 
-void live_stream(struct live *live, const void *shared, int at)
+void live_stream(struct live *live, const void *shared)
 {
     live->stream_shared = shared;
-    live->stream_at = (int8_t)at;
 }
 
 void live_render_only(struct live *live, live_render_fn part)

@@ -126,7 +126,6 @@ struct live {
     struct live_ref join_ref;
     bool may_compress; /* see struct live_target */
     /* ---- requests of the running handle_event, handle_info or mount ---- */
-    int8_t stream_at;
     enum live_redirect_kind redirect;
     struct live_event *running; /* the event that is being handled, or NULL */
     const void *stream_shared;  /* renders the stream from this model (live_stream), or NULL */
@@ -144,8 +143,8 @@ int64_t live_wall_ms(const struct live *live);
 void live_navigate(struct live *live, struct slice to); /* to a path, over the same connection */
 void live_redirect(struct live *live, struct slice to); /* to a path or URL, by a page load */
 /* Adds the stream's list of `shared` to the diff that answers the running handler. `shared` must
- * live until that diff has been sent. `at`: -1 appends, 0 prepends. */
-void live_stream(struct live *live, const void *shared, int at);
+ * live until that diff has been sent. The client prepends the items. */
+void live_stream(struct live *live, const void *shared);
 /* A running handle_info calls it if nothing else than this part and the title can have changed. */
 void live_render_only(struct live *live, live_render_fn part);
 

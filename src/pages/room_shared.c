@@ -78,8 +78,6 @@ static bool update_about(struct room_shared *shared)
         retention_add_words(&shared->kept_text, shared->retention_s);
     }
     shared->kept = buf_slice(&shared->kept_text);
-    shared->has_about =
-        shared->sidebar.has_people || shared->state.description.len > 0 || shared->kept.len > 0;
     return shared->retention_s != before || shared->members != members;
 }
 

@@ -18,7 +18,6 @@ struct room_shared {
     struct room_state state; /* points into state_bytes */
     struct shared *state_bytes;
     bool has_later;   /* it has messages from the past, and the room has later ones */
-    bool has_about;   /* the head shows the retention time, the description or the people */
     bool has_threads; /* and pins: the cluster has data format 3 */
     uint64_t pins;
     uint64_t members;          /* at the last overview */

@@ -46,7 +46,7 @@ struct slice conn_server_date(struct conn_server *server)
 
 /* ---- lists of a server ---- */
 
-void conn_server_remove(struct conn_server *server, struct conn *conn)
+static void conn_server_remove(struct conn_server *server, struct conn *conn)
 {
     if (server->drain_at == conn) server->drain_at = conn->next;
     DL_DELETE(server->conns, conn);
@@ -121,7 +121,7 @@ void conn_move(struct conn *conn, enum conn_state state)
     conn->since_ms = conn_now(conn->server);
 }
 
-void conn_drop_pending(struct conn *conn)
+static void conn_drop_pending(struct conn *conn)
 {
     if (conn->pending == NULL) return;
     buf_close(conn->pending);
@@ -175,10 +175,13 @@ void conn_queue(struct conn *conn, struct shared *piece, bool ends_frame)
     conn_add_dirty(conn);
 }
 
-/* Clients that read fast never stay in this line for long. Rejecting new answers instead would
+/* Call when the kernel accepts no more of a response. May end the connection that has waited
+ * longest, if answers hold too much memory.
+ *
+ * Clients that read fast never stay in this line for long. Rejecting new answers instead would
  * let a few slow clients block all others. It would also be wrong, because the request may have
  * been carried out. */
-void conn_is_slow(struct conn *conn)
+static void conn_is_slow(struct conn *conn)
 {
     struct conn_server *server = conn->server;
 

@@ -133,7 +133,6 @@ uint64_t conn_server_now(const struct conn_server *server); /* ms of the loop's 
 /* Checks the connection's deadlines after `ms`, or earlier. */
 void conn_look_in(struct conn *conn, uint32_t ms);
 struct slice conn_server_date(struct conn_server *server);
-void conn_server_remove(struct conn_server *server, struct conn *conn);
 /* Moves the connection to the end of this line. */
 void conn_line_up(struct conn *conn, struct conn **line);
 void conn_leave_line(struct conn *conn);
@@ -143,14 +142,10 @@ void conn_leave_dirty(struct conn *conn);
 /* Frees a stopping server when nothing of it is left. Do not use the server afterwards. */
 void conn_server_finish(struct conn_server *server);
 void conn_move(struct conn *conn, enum conn_state state);
-void conn_drop_pending(struct conn *conn);
 /* Ends a connection. The loop does the rest. Further calls do nothing. */
 void conn_end(struct conn *conn, enum conn_end end);
 /* Takes over the reference. */
 void conn_queue(struct conn *conn, struct shared *piece, bool ends_frame);
-/* Call when the kernel accepts no more of a response. May end the connection that has waited
- * longest, if answers hold too much memory. */
-void conn_is_slow(struct conn *conn);
 int conn_start_reading(struct conn *conn);
 void conn_pause(struct conn *conn);
 /* Counts bytes that the kernel has accepted. */

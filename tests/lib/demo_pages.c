@@ -119,7 +119,7 @@ static void room_history(struct live *live, struct demo_room_page *page,
     }
     if (count == 0) return;
     page->history = (struct demo_room_shared){.messages = lines, .messages_count = count};
-    live_stream(live, &page->history, 0);
+    live_stream(live, &page->history);
 }
 
 static void room_handle_info(struct live *live, void *self, int kind, const struct page_info *info)

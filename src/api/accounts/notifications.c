@@ -1,6 +1,5 @@
 /* A person's notifications: /api/me/notifications, and /api/me/push for the session's device. */
 #include "api/accounts/lists.h"
-#include "api/acting.h"
 #include "base/json.h"
 #include "node/worker/devices.h"
 
