@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/log.h"
+#include "base/sorted.h"
 #include "chat/permissions.h"
 #include "cluster/node_state.h"
 #include "store/times.h"
@@ -14,12 +15,6 @@
 enum { LOG_EVERY_MS = 600 * 1000, FUTURE_MS = 60 * 1000 };
 
 /* ---- choosing a time ---- */
-
-static int by_time(const void *a, const void *b)
-{
-    int64_t first = *(const int64_t *)a, second = *(const int64_t *)b;
-    return (first > second) - (first < second);
-}
 
 static uint64_t distance(int64_t a, int64_t b)
 {
@@ -36,7 +31,7 @@ static int64_t middle(const struct wall_clock_view *view)
     all[0] = view->own_ms;
     for (size_t i = 0; i < view->others_count; i++)
         all[i + 1] = view->others_ms[i];
-    qsort(all, count, sizeof *all, by_time);
+    qsort(all, count, sizeof *all, compare_i64);
     int64_t upper = all[count / 2], lower = all[(count - 1) / 2];
     if (distance(lower, upper) <= WALL_CLOCK_DIFFERS_MS) return lower;
     if (view->last_ms == 0) return view->own_ms;

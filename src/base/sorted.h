@@ -1,7 +1,20 @@
-/* Binary search for a key that a sorted array may lack. Pure. */
+/* Helpers for sorted arrays. Pure. */
 #pragma once
 
 #include <stddef.h>
+#include <stdint.h>
+
+static inline int compare_u64(const void *left, const void *right)
+{
+    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
+    return (a > b) - (a < b);
+}
+
+static inline int compare_i64(const void *left, const void *right)
+{
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    return (a > b) - (a < b);
+}
 
 /* The place of the first item that is not below `key`, or `count`. Takes bsearch's arguments. */
 static inline size_t sorted_place(const void *key, const void *items, size_t count, size_t size,

@@ -239,16 +239,10 @@ static void classify(struct export_entry *entry, size_t root_len)
     }
 }
 
-static int compare_slices(struct slice a, struct slice b)
-{
-    int order = a.len == 0 || b.len == 0 ? 0 : memcmp(a.at, b.at, a.len < b.len ? a.len : b.len);
-    return order != 0 ? order : (a.len > b.len) - (a.len < b.len);
-}
-
 static int compare_keys(const void *left, const void *right)
 {
     const struct export_entry *a = left, *b = right;
-    return a->kind != b->kind ? (int)a->kind - (int)b->kind : compare_slices(a->key, b->key);
+    return a->kind != b->kind ? (int)a->kind - (int)b->kind : slice_compare(a->key, b->key);
 }
 
 static int compare_sizes(const void *left, const void *right)
@@ -262,7 +256,7 @@ static int compare_entries(const void *left, const void *right)
 {
     const struct export_entry *a = left, *b = right;
     int order = compare_sizes(a, b);
-    return order != 0 ? order : compare_slices(a->path, b->path);
+    return order != 0 ? order : slice_compare(a->path, b->path);
 }
 
 static int sort_entries(struct slack_export *source, struct slice root, struct errmsg *errmsg)
@@ -273,7 +267,7 @@ static int sort_entries(struct slack_export *source, struct slice root, struct e
         if (is_inside) classify(entry, root.len);
         if (entry->kind == EXPORT_OTHER && is_day(base_of(entry->path)))
             entry->kind = EXPORT_MISPLACED;
-        if (entry->kind == EXPORT_DAY && compare_slices(base_of(entry->path), source->last_day) > 0)
+        if (entry->kind == EXPORT_DAY && slice_compare(base_of(entry->path), source->last_day) > 0)
             source->last_day = slice_first(base_of(entry->path), strlen("2024-03-05"));
         if (!slice_is(base_of(entry->path), "channels.json") || entry->kind != EXPORT_OTHER)
             continue;
@@ -348,7 +342,7 @@ static void insert(struct slack_export **place, struct slack_export *source)
             (void)export_records(entry, note_time, source, &unused);
     }
     for (; *place != NULL; place = &(*place)->older) {
-        int order = compare_slices((*place)->last_day, source->last_day);
+        int order = slice_compare((*place)->last_day, source->last_day);
         if (order < 0 || (order == 0 && (*place)->last_us <= source->last_us)) break;
     }
     source->older = *place;

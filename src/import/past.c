@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/sorted.h"
 #include "chat/ts.h"
 #include "import/import.h"
 #include "store/read_markers.h"
@@ -46,12 +47,6 @@ static int on_event(void *owner, const struct event *event, struct shared *bytes
     return 0;
 }
 
-static int compare_ts(const void *left, const void *right)
-{
-    const int64_t *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
 int past_open(struct import *import)
 {
     static const struct chat_limits limits = {.text_code_points_max = CHAT_TEXT_CODE_POINTS_MAX};
@@ -81,7 +76,7 @@ int past_open(struct import *import)
         if (row[-1].at_ms > row->at_ms) row[-1].at_ms = row->at_ms;
     if (past->messages_count > 0) {
         qsort(past->messages, past->messages_count, sizeof *past->messages, id_compare);
-        qsort(past->used_ts, past->messages_count, sizeof *past->used_ts, compare_ts);
+        qsort(past->used_ts, past->messages_count, sizeof *past->used_ts, compare_i64);
     }
     if (import->now_ms < past->chat.at_ms) import->now_ms = past->chat.at_ms;
     import->at_ms = import->now_ms;
@@ -112,7 +107,7 @@ uint64_t past_find(const struct past *past, const struct command_id *id)
 bool past_has_ts(const struct past *past, int64_t ts_us)
 {
     return past->messages_count > 0 &&
-           bsearch(&ts_us, past->used_ts, past->messages_count, sizeof ts_us, compare_ts) != NULL;
+           bsearch(&ts_us, past->used_ts, past->messages_count, sizeof ts_us, compare_i64) != NULL;
 }
 
 bool past_get(struct import *import, uint64_t number, struct event *event, struct buf *bytes)

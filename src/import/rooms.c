@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/sorted.h"
 #include "base/text.h"
 #include "import/import.h"
 #include "slack/message.h"
@@ -198,15 +199,9 @@ static void keep_common_members(struct import *import, struct room *room, const 
 
 /* ---- pins: some exports have no `pinned_to` in their messages ---- */
 
-static int compare_times(const void *left, const void *right)
-{
-    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
-    return (a > b) - (a < b);
-}
-
 bool room_lists_pin(const struct room *room, int64_t at_us)
 {
-    return bsearch(&at_us, room->pins_us, room->pins_count, sizeof at_us, compare_times) != NULL;
+    return bsearch(&at_us, room->pins_us, room->pins_count, sizeof at_us, compare_i64) != NULL;
 }
 
 static void read_pins(struct room *room, const struct json *list)
@@ -215,7 +210,7 @@ static void read_pins(struct room *room, const struct json *list)
     room->pins_us = mem_new_array(room->pins_count + 1, sizeof *room->pins_us);
     for (size_t i = 0; i < room->pins_count; i++)
         room->pins_us[i] = slack_time_us(json_text(json_at(list, i), "id"));
-    qsort(room->pins_us, room->pins_count, sizeof *room->pins_us, compare_times);
+    qsort(room->pins_us, room->pins_count, sizeof *room->pins_us, compare_i64);
 }
 
 /* ---- the lists ---- */

@@ -73,8 +73,7 @@ static enum rank rank_of(struct ranking *ranking, struct slice raw)
 static bool is_better(const struct found *a, const struct found *b)
 {
     if (a->rank != b->rank) return a->rank > b->rank;
-    int order = memcmp(a->name.at, b->name.at, slice_first(a->name, b->name.len).len);
-    return order != 0 ? order < 0 : a->name.len < b->name.len;
+    return slice_compare(a->name, b->name) < 0;
 }
 
 static void offer(struct ranking *ranking, struct found found)

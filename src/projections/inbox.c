@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/sorted.h"
 #include "chat/marker.h"
 #include "projections/lines.h"
 
@@ -399,7 +400,7 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
     add_rooms(out, &tables[TABLE_FOLLOWERS], short_id(reader->id));
     uint64_t *rooms = (void *)out->at;
     size_t count = out->len / sizeof *rooms, kept = 0;
-    if (count > 1) qsort(rooms, count, sizeof *rooms, short_id_compare);
+    if (count > 1) qsort(rooms, count, sizeof *rooms, compare_u64);
     for (size_t i = 0; i < count; i++)
         if (i == 0 || rooms[i] != rooms[kept - 1]) rooms[kept++] = rooms[i];
     buf_truncate(out, kept * sizeof *rooms);

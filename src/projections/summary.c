@@ -30,8 +30,7 @@ bool summary_may_have(const struct summary *summary, uint64_t room)
 /* The place of the room's row, or of the next one. */
 static size_t place_of(const struct summary *summary, uint64_t room)
 {
-    return sorted_place(&room, summary->rows, summary->count, sizeof *summary->rows,
-                        short_id_compare);
+    return sorted_place(&room, summary->rows, summary->count, sizeof *summary->rows, compare_u64);
 }
 
 struct unread summary_of(const struct summary *summary, uint64_t room)

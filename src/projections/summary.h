@@ -10,7 +10,7 @@
 #include "projections/inbox.h"
 
 struct summary_row {
-    uint64_t room;
+    uint64_t room; /* first, for compare_u64 */
     struct unread unread;
 };
 

@@ -214,15 +214,11 @@ struct walk {
 
 static int compare(const struct walk *walk, struct slice a, struct slice b)
 {
-    if ((walk->table->flags & INTEGER_KEYS) != 0) {
-        size_t x, y;
-        memcpy(&x, a.at, sizeof x);
-        memcpy(&y, b.at, sizeof y);
-        return (x > y) - (x < y);
-    }
-    size_t len = a.len < b.len ? a.len : b.len;
-    int order = len == 0 ? 0 : memcmp(a.at, b.at, len);
-    return order != 0 ? order : (a.len > b.len) - (a.len < b.len);
+    if ((walk->table->flags & INTEGER_KEYS) == 0) return slice_compare(a, b);
+    size_t x, y;
+    memcpy(&x, a.at, sizeof x);
+    memcpy(&y, b.at, sizeof y);
+    return (x > y) - (x < y);
 }
 
 static bool is_key(const struct walk *walk, struct slice key)

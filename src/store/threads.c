@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/sorted.h"
 #include "chat/room.h"
 #include "store/read_all.h"
 
@@ -24,12 +25,6 @@ int threads_list(struct message_numbers *out, struct event_reader *reader,
     return 0;
 }
 
-static int by_number(const void *left, const void *right)
-{
-    const uint64_t *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
 int threads_list_pins(struct message_numbers *out, struct event_reader *reader,
                       const struct room_access *room)
 {
@@ -41,6 +36,6 @@ int threads_list_pins(struct message_numbers *out, struct event_reader *reader,
     if (room_state_pins(&state) > PINS_MAX) return ERR_DATA;
     for (; out->count < room_state_pins(&state); out->count++)
         out->all[out->count] = room_state_pin(&state, out->count);
-    qsort(out->all, out->count, sizeof *out->all, by_number);
+    qsort(out->all, out->count, sizeof *out->all, compare_u64);
     return 0;
 }
