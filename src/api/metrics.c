@@ -266,16 +266,11 @@ static struct histogram durations_of(const struct web_counters *web, enum web_ro
 
 static void add_http(struct writer *out, const struct web_counters *web)
 {
-    static const char *const methods[] = {
-        [HTTP_METHOD_GET] = "GET",     [HTTP_METHOD_HEAD] = "HEAD",
-        [HTTP_METHOD_POST] = "POST",   [HTTP_METHOD_PUT] = "PUT",
-        [HTTP_METHOD_PATCH] = "PATCH", [HTTP_METHOD_DELETE] = "DELETE",
-        [HTTP_METHOD_OTHER] = "other"};
     add_head(out, "livetea_http_requests_total", "counter", "Requests, by route and status.");
     for (size_t i = 0; i < web->http_counts_used; i++) {
         const struct http_count *count = &web->http_counts[i];
         add_value(out, count->count, "route=\"%s\",method=\"%s\",code=\"%u\"",
-                  web_route_pattern((enum web_route)count->route), methods[count->method],
+                  web_route_pattern((enum web_route)count->route), http_method_names[count->method],
                   (unsigned)count->code);
     }
     add_head(out, "livetea_http_request_duration_seconds", "histogram",

@@ -115,13 +115,13 @@ bool http_header_is_there(const struct http_request *request, const char *name)
     return header_count(request, name) > 0;
 }
 
-bool http_header_has(const struct http_request *request, const char *name, const char *error_code)
+bool http_header_has(const struct http_request *request, const char *name, const char *word)
 {
     for (size_t i = 0; i < request->headers_count; i++) {
         struct slice rest = request->headers[i].value;
         if (!ascii_is(request->headers[i].name, name)) continue;
         while (rest.len > 0) {
-            if (ascii_is(slice_trim(slice_cut(&rest, ',')), error_code)) return true;
+            if (ascii_is(slice_trim(slice_cut(&rest, ',')), word)) return true;
         }
     }
     return false;
@@ -161,14 +161,15 @@ static enum http_progress reject(struct http_reader *reader, int status)
     return HTTP_READ_BAD;
 }
 
+const char *const http_method_names[] = {
+    [HTTP_METHOD_GET] = "GET",    [HTTP_METHOD_HEAD] = "HEAD",   [HTTP_METHOD_POST] = "POST",
+    [HTTP_METHOD_PUT] = "PUT",    [HTTP_METHOD_PATCH] = "PATCH", [HTTP_METHOD_DELETE] = "DELETE",
+    [HTTP_METHOD_OTHER] = "other"};
+
 static enum http_method method_of(struct slice name)
 {
-    if (slice_is(name, "GET")) return HTTP_METHOD_GET;
-    if (slice_is(name, "HEAD")) return HTTP_METHOD_HEAD;
-    if (slice_is(name, "POST")) return HTTP_METHOD_POST;
-    if (slice_is(name, "PUT")) return HTTP_METHOD_PUT;
-    if (slice_is(name, "PATCH")) return HTTP_METHOD_PATCH;
-    if (slice_is(name, "DELETE")) return HTTP_METHOD_DELETE;
+    for (enum http_method method = 0; method < HTTP_METHOD_OTHER; method++)
+        if (slice_is(name, http_method_names[method])) return method;
     return HTTP_METHOD_OTHER;
 }
 

@@ -28,6 +28,8 @@ enum http_method {
     HTTP_METHOD_OTHER
 };
 
+extern const char *const http_method_names[HTTP_METHOD_OTHER + 1];
+
 struct http_header {
     struct slice name, value; /* the value is trimmed; the name is as sent */
 };

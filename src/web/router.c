@@ -91,19 +91,13 @@ const struct route *router_find(const struct route *routes, size_t routes_count,
 
 void router_allow(unsigned methods, struct buf *out)
 {
-    static const struct {
-        enum http_method method;
-        const char *name;
-    } names[] = {{HTTP_METHOD_GET, "GET"},     {HTTP_METHOD_HEAD, "HEAD"},
-                 {HTTP_METHOD_POST, "POST"},   {HTTP_METHOD_PUT, "PUT"},
-                 {HTTP_METHOD_PATCH, "PATCH"}, {HTTP_METHOD_DELETE, "DELETE"}};
     bool is_first = true;
 
     if ((methods & 1u << HTTP_METHOD_GET) != 0) methods |= 1u << HTTP_METHOD_HEAD;
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if ((methods & 1u << names[i].method) == 0) continue;
+    for (enum http_method method = 0; method < HTTP_METHOD_OTHER; method++) {
+        if ((methods & 1u << method) == 0) continue;
         if (!is_first) buf_add(out, slice_of(", "));
-        buf_add(out, slice_from(names[i].name));
+        buf_add(out, slice_from(http_method_names[method]));
         is_first = false;
     }
 }
