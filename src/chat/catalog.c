@@ -156,14 +156,13 @@ static void put(struct catalog *catalog, size_t sorted, const struct room_id *id
                 struct shared *card)
 {
     struct entry *entry = bsearch(id, catalog->entries, sorted, sizeof *entry, id_compare);
-    if (entry == NULL && catalog->count == catalog->size) {
-        catalog->size *= 2;
-        catalog->entries = mem_grow(catalog->entries, catalog->size * sizeof *entry);
-    }
-    if (entry == NULL)
+    if (entry == NULL) {
+        catalog->entries =
+            mem_room(catalog->entries, catalog->count, &catalog->size, sizeof *entry);
         entry = &catalog->entries[catalog->count++];
-    else
+    } else {
         shared_unref(entry->card);
+    }
     *entry = (struct entry){.id = *id, .card = shared_ref(card), .version = catalog->version};
 }
 

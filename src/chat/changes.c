@@ -50,7 +50,7 @@ bool changes_read(struct changes *changes, struct slice value)
     changes->edits_count = (uint32_t)wire_get(&wire, 2);
     changes->edits = wire_take(&wire, 8 * (uint64_t)changes->edits_count).at;
     changes->text = wire_take(&wire, wire_get_u32(&wire));
-    if ((flags & FLAG_MENTIONS) != 0) changes->mentions = wire_take(&wire, wire_get(&wire, 2));
+    if ((flags & FLAG_MENTIONS) != 0) changes->mentions = wire_get_long_text(&wire);
     uint64_t count = wire_get(&wire, 1);
     if (count > REACTIONS_MAX) return false;
     for (size_t i = 0; i < count; i++) {
@@ -292,8 +292,7 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     } else {
         wire_put(&out, text.len, 4);
         buf_add(&out, text);
-        if (mentions.len > 0) wire_put(&out, mentions.len, 2);
-        buf_add(&out, mentions);
+        if (mentions.len > 0) wire_put_long_text(&out, mentions);
         bool is_reaction =
             event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
         add_reactions(&out, &changes, is_reaction ? event : NULL);

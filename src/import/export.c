@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <zip.h>
 
+#include "base/ascii.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -420,10 +421,7 @@ const struct export_entry *export_find_file(const struct slack_export *source, s
 
 bool export_is_file_id(struct slice id)
 {
-    for (size_t i = 0; i < id.len; i++) {
-        if (!text_is_alnum(id.at[i])) return false;
-    }
-    return id.len > 0 && id.len <= FILE_ID_MAX;
+    return id.len <= FILE_ID_MAX && ascii_is_word(id, "");
 }
 
 /* ---- the content ---- */

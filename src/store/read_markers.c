@@ -107,8 +107,7 @@ static struct slice records_of(struct slice records, const void *person)
 
 static struct slice view_bucket(const struct markers_view *view, const struct sender_id *sender_id)
 {
-    const struct shared *records = view->buckets[markers_bucket(sender_id)];
-    return records == NULL ? (struct slice){NULL, 0} : shared_slice(records);
+    return shared_slice_or_empty(view->buckets[markers_bucket(sender_id)]);
 }
 
 size_t markers_bucket(const struct sender_id *sender_id)
@@ -148,9 +147,8 @@ size_t markers_ahead(const struct markers_view *view, const struct sender_id *se
     struct slice records = records_of(view_bucket(view, sender_id), sender_id);
     size_t count = 0;
     for (size_t at = 0; at < records.len; at += READ_RECORD_SIZE) {
-        struct room_key room;
+        struct room_key room = key_of(records.at + at);
         uint64_t seq = seq_of(records.at + at);
-        memcpy(&room, records.at + at + PERSON_SIZE, sizeof room);
         if (seq <= markers_up_to(view, other, &room)) continue;
         take(owner, &room, seq);
         count++;
@@ -345,11 +343,6 @@ size_t markers_merge(struct read_markers *markers, struct slice records)
     return records.len > 0 ? damaged + 1 : damaged;
 }
 
-static int by_person(const void *a, const void *b)
-{
-    return memcmp(a, b, PERSON_SIZE);
-}
-
 void markers_offer_evicted(struct read_markers *markers, uint64_t highest,
                            bool (*take)(void *owner, const struct evicted_marker *all,
                                         size_t count),
@@ -359,7 +352,7 @@ void markers_offer_evicted(struct read_markers *markers, uint64_t highest,
         if (markers->evicted[i].len == 0) continue;
         struct buf taken = markers->evicted[i]; /* `take` may evict more */
         buf_init(&markers->evicted[i], taken.max);
-        qsort(taken.at, taken.len / READ_RECORD_SIZE, READ_RECORD_SIZE, by_person);
+        qsort(taken.at, taken.len / READ_RECORD_SIZE, READ_RECORD_SIZE, id_compare);
         struct evicted_marker *all = mem_new_array(taken.len / READ_RECORD_SIZE, sizeof *all);
         for (struct slice rest = buf_slice(&taken), own; rest.len > 0;
              rest = slice_skip(rest, own.len)) {
@@ -410,9 +403,8 @@ void markers_shorten(struct read_markers *markers,
     for (size_t i = 0; i < READ_BUCKETS; i++) {
         for (size_t at = 0; at < markers->buckets[i].len; at += READ_RECORD_SIZE) {
             char record[READ_RECORD_SIZE];
-            struct room_key room;
             memcpy(record, markers->buckets[i].at + at, sizeof record);
-            memcpy(&room, record + PERSON_SIZE, sizeof room);
+            struct room_key room = key_of(record);
             uint64_t highest = end(owner, &room);
             if (marker_seq(seq_of(record)) <= highest) continue;
             set_values(record, highest, last_day_of(record));

@@ -51,17 +51,9 @@ struct http_reader {
 
 /* ---- characters ---- */
 
-static bool is_token_byte(unsigned char c)
-{
-    return text_is_alnum((char)c) || ascii_is_one_of(c, "!#$%&'*+-.^_`|~");
-}
-
 static bool is_token(struct slice a)
 {
-    for (size_t i = 0; i < a.len; i++) {
-        if (!is_token_byte((unsigned char)a.at[i])) return false;
-    }
-    return a.len > 0;
+    return ascii_is_word(a, "!#$%&'*+-.^_`|~");
 }
 
 /* Characters allowed in a request target. Browsers never send '#'. */
@@ -84,10 +76,7 @@ static bool is_field_value(struct slice a)
 
 static bool is_host(struct slice a)
 {
-    for (size_t i = 0; i < a.len; i++) {
-        if (!text_is_alnum(a.at[i]) && !ascii_is_one_of(a.at[i], "-._~:[]%")) return false;
-    }
-    return a.len > 0;
+    return ascii_is_word(a, "-._~:[]%");
 }
 
 /* ---- headers ---- */
@@ -469,7 +458,7 @@ static enum http_progress read_head(struct http_reader *reader, struct slice byt
     bool is_last = false;
 
     /* Recognise other protocols, such as TLS, by the first byte. */
-    if (reader->head.len == 0 && bytes.len > 0 && !is_token_byte((unsigned char)bytes.at[0]) &&
+    if (reader->head.len == 0 && bytes.len > 0 && !is_token(slice_first(bytes, 1)) &&
         bytes.at[0] != '\r' && bytes.at[0] != '\n') {
         return reject(reader, 400);
     }

@@ -5,10 +5,8 @@
 /* A decoded value must not change the structure of the path. */
 static bool is_value(struct slice value)
 {
-    for (size_t i = 0; i < value.len; i++) {
-        if (value.at[i] == '/' || value.at[i] == '\0') return false;
-    }
-    return value.len > 0;
+    return value.len > 0 && slice_find(value, '/') == value.len &&
+           slice_find(value, '\0') == value.len;
 }
 
 static bool is_number(struct slice value)

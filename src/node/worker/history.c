@@ -171,11 +171,8 @@ static bool is_wanted(const struct request *request)
 /* Adds a place to the result, which the caller fills. */
 static struct message *add_message(struct request *request)
 {
-    if (request->result.count == request->capacity) {
-        request->capacity = 2 * request->capacity + PAGE_MESSAGES;
-        request->messages =
-            mem_grow(request->messages, request->capacity * sizeof *request->messages);
-    }
+    request->messages = mem_room(request->messages, request->result.count, &request->capacity,
+                                 sizeof *request->messages);
     return &request->messages[request->result.count++];
 }
 
