@@ -67,7 +67,7 @@ struct cluster_happening {
 };
 
 struct cluster_shared {
-    struct sidebar sidebar; /* first, for side_shared_of */
+    struct sidebar sidebar; /* first, for side_shared_of and side_shared_free */
     struct slice ui_title, summary;
     struct zone zone;
     bool has_status;
@@ -91,14 +91,6 @@ static void *cluster_shared_new(const struct shared_options *options)
     shared->has_status = !options->is_status_apart;
     sidebar_init(&shared->sidebar, slice_of("/cluster"), slice_of(""));
     return shared;
-}
-
-static void cluster_shared_free(void *shared_at)
-{
-    struct cluster_shared *shared = shared_at;
-    if (shared == NULL) return;
-    sidebar_close(&shared->sidebar);
-    mem_free(shared);
 }
 
 /* Returns a text that lives until the next overview. */
@@ -457,5 +449,5 @@ static const struct view cluster_view = {
     .title = cluster_title,
 };
 
-const struct page cluster_page = {&cluster_view, cluster_shared_new, cluster_shared_free,
+const struct page cluster_page = {&cluster_view, cluster_shared_new, side_shared_free,
                                   cluster_shared_lists, .has_words = false};

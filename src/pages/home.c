@@ -61,7 +61,6 @@ static void *home_shared_new(const struct shared_options *options)
 static void home_shared_free(void *shared_at)
 {
     struct home_shared *shared = shared_at;
-    if (shared == NULL) return;
     sidebar_close(&shared->sidebar);
     sidebar_close(&shared->all);
     mem_free(shared);

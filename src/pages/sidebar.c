@@ -191,7 +191,7 @@ void *side_shared_new(const struct shared_options *options)
 
 void side_shared_free(void *shared)
 {
-    sidebar_close(&((struct side_shared *)shared)->sidebar);
+    sidebar_close(shared); /* its first member */
     mem_free(shared);
 }
 

@@ -18,18 +18,13 @@ static const struct {
 /* Finds "e=too_fast" or "e=unknown" in the query. Only the first "e" counts. */
 static int hint_of(struct slice query)
 {
-    static const enum chat_rejection rejections[] = {
-#define REJECTION(name, ...) name,
-        CHAT_REJECTION_TABLE(REJECTION)
-#undef REJECTION
-    };
     while (query.len > 0) {
         struct slice field = slice_cut(&query, '&');
         if (!slice_take(&field, "e=")) continue;
         if (slice_is(field, "unknown")) return HINT_UNKNOWN;
         if (slice_is(field, "reserved_room")) return CHAT_ROOM_RESERVED; /* it shares its code */
-        for (size_t i = 0; i < sizeof rejections / sizeof rejections[0]; i++) {
-            if (slice_is(field, chat_rejection_code(rejections[i]))) return (int)rejections[i];
+        for (int i = 0; i < CHAT_REJECTIONS; i++) {
+            if (slice_is(field, chat_rejection_code((enum chat_rejection)i))) return i;
         }
         break;
     }
@@ -57,7 +52,7 @@ static void read_words(struct slice query, struct page_route *address)
         address->words_len = (uint16_t)words.len;
         address->scope_len = (uint16_t)scope_len;
     }
-    if (!slice_to_u64(params_get(&params, "before"), &address->before)) address->before = 0;
+    address->before = params_number(&params, "before", 0);
 }
 
 /* Reads "page". An invalid value means the first page. */

@@ -105,12 +105,9 @@ static struct slice lines_of(struct buf *out, struct slice text)
 {
     buf_reset(out);
     while (text.len > 0) {
-        size_t place = slice_find(text, '\r');
+        size_t place = slice_search(text, slice_of("\r\n"));
         buf_add(out, slice_first(text, place));
-        text = slice_skip(text, place);
-        if (text.len == 0) break;
-        if (!slice_starts(text, slice_of("\r\n"))) buf_add_char(out, '\r');
-        text = slice_skip(text, 1);
+        text = slice_skip(text, place + 1);
     }
     return buf_slice(out);
 }
