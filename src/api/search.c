@@ -27,10 +27,7 @@ static void on_found(void *owner, const struct history_result *result)
         event_json_add(body, &result->messages[i].event, ctx->thread->accounts);
     }
     buf_add_char(body, ']');
-    if (result->next == 0)
-        json_add_null(body, "next");
-    else
-        json_add_u64(body, "next", result->next);
+    json_add_u64_if(body, "next", result->next != 0, result->next);
     context_end_json(ctx, 200);
 }
 

@@ -39,15 +39,6 @@ static void add_word_or_null(struct buf *out, const char *key, const char *word)
     }
 }
 
-static void add_u64_or_null(struct buf *out, const char *key, bool known, uint64_t value)
-{
-    if (known) {
-        json_add_u64(out, key, value);
-    } else {
-        json_add_null(out, key);
-    }
-}
-
 /* Raft's own state, whether or not events are missing. */
 static const char *raft_state(const struct cluster_status *cluster)
 {
@@ -149,7 +140,7 @@ static void add_node(struct buf *out, const struct report *report, const struct 
     json_add_text(out, "role", slice_from(own_role(&report->cluster)));
     add_private(out, "version", view, view->version);
     add_private(out, "commit", view, view->commit);
-    add_u64_or_null(out, "pid", view->is_trusted, (uint64_t)report->pid);
+    json_add_u64_if(out, "pid", view->is_trusted, (uint64_t)report->pid);
     add_second(out, "started_at", report->started_at_ms);
     json_add_u64(out, "uptime_seconds", report->uptime_ms / 1000);
     json_add_bool(out, "draining", report->draining);
@@ -183,7 +174,7 @@ static void add_raft(struct buf *out, const struct cluster_status *cluster)
                     cluster->snapshots > 0 ? (double)cluster->snapshot_us_max / 1000 : (double)NAN,
                     3);
     json_add_u64(out, "pending", cluster->pending);
-    add_u64_or_null(out, "last_contact_ms", cluster->leader[0] != '\0', cluster->last_contact_ms);
+    json_add_u64_if(out, "last_contact_ms", cluster->leader[0] != '\0', cluster->last_contact_ms);
     buf_add_char(out, '}');
 }
 
@@ -248,7 +239,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     json_add_text(out, "state", slice_from(state_word(cluster, member)));
     json_add_u64(out, "away_seconds", is_up ? 0 : member->away_ms / 1000);
 #define ADD_FIGURE(field, json, label, unit, is_lasting)           \
-    add_u64_or_null(out, (json), known && ((is_lasting) || is_up), \
+    json_add_u64_if(out, (json), known && ((is_lasting) || is_up), \
                     (unit) == FIGURE_DURATION ? member->field / 1000 : member->field);
     MEMBER_FIGURES(ADD_FIGURE)
 #undef ADD_FIGURE
@@ -347,9 +338,9 @@ static void add_failover(struct buf *out, const struct cluster_event *event)
     json_open(out, "failover");
     add_word_or_null(out, "old_leader", event->old_leader);
     json_add_bool(out, "handed_over", failover->is_handover);
-    add_u64_or_null(out, "noticed_ms", failover->noticed_ms != SPAN_UNKNOWN, failover->noticed_ms);
-    add_u64_or_null(out, "elected_ms", failover->elected_ms != SPAN_UNKNOWN, failover->elected_ms);
-    add_u64_or_null(out, "first_write_ms", failover->written_ms != SPAN_UNKNOWN,
+    json_add_u64_if(out, "noticed_ms", failover->noticed_ms != SPAN_UNKNOWN, failover->noticed_ms);
+    json_add_u64_if(out, "elected_ms", failover->elected_ms != SPAN_UNKNOWN, failover->elected_ms);
+    json_add_u64_if(out, "first_write_ms", failover->written_ms != SPAN_UNKNOWN,
                     failover->written_ms);
     buf_add_char(out, '}');
 }
@@ -382,7 +373,7 @@ static void add_happened(struct buf *out, const struct report *report)
         if (event->kind == CLUSTER_HEALING) add_healing_step(out, event->cause, event->step);
         if (event->kind == CLUSTER_ELECTED) {
             json_add_u64(out, "term", event->term);
-            add_u64_or_null(out, "took_ms", event->took_ms != 0, event->took_ms);
+            json_add_u64_if(out, "took_ms", event->took_ms != 0, event->took_ms);
             add_failover(out, event);
         }
         buf_add_char(out, '}');
@@ -400,8 +391,8 @@ static void add_webhooks(struct buf *out, const struct report *report,
         uint64_t number = webhook->next > 0 ? webhook->next - 1 : 0;
         json_open(out, NULL);
         json_add_text(out, "name", slice_from(webhook->name));
-        add_u64_or_null(out, "number", webhook->next > 0, number);
-        add_u64_or_null(out, "behind", webhook->next > 0,
+        json_add_u64_if(out, "number", webhook->next > 0, number);
+        json_add_u64_if(out, "behind", webhook->next > 0,
                         report->events > number ? report->events - number : 0);
         json_add_bool(out, "stuck", webhook->is_stuck);
         add_word_or_null(out, "problem", webhook->problem.text);

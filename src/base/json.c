@@ -142,6 +142,14 @@ void json_add_null(struct buf *buf, const char *key)
     buf_add(buf, slice_of("null"));
 }
 
+void json_add_u64_if(struct buf *buf, const char *key, bool is_known, uint64_t value)
+{
+    if (is_known)
+        json_add_u64(buf, key, value);
+    else
+        json_add_null(buf, key);
+}
+
 void json_add_double(struct buf *buf, const char *key, double value, int decimals)
 {
     if (!isfinite(value)) {

@@ -26,6 +26,8 @@ void json_add_bool(struct buf *buf, const char *key, bool value);
 void json_add_text(struct buf *buf, const char *key, struct slice value);
 void json_add_hex(struct buf *buf, const char *key, const void *bytes, size_t len);
 void json_add_null(struct buf *buf, const char *key);
+/* Adds null unless `is_known`. */
+void json_add_u64_if(struct buf *buf, const char *key, bool is_known, uint64_t value);
 /* Writes `decimals` digits after the point. NaN and infinities become null. */
 void json_add_double(struct buf *buf, const char *key, double value, int decimals);
 /* A string in RFC 3339. */

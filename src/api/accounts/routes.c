@@ -173,10 +173,7 @@ static bool read_before(struct request_context *ctx, const struct params *query,
 static void end_page(struct request_context *ctx, struct buf *body, uint64_t next)
 {
     buf_add_char(body, ']');
-    if (next != 0)
-        json_add_u64(body, "next", next);
-    else
-        json_add_null(body, "next");
+    json_add_u64_if(body, "next", next != 0, next);
     context_end_json(ctx, 200);
 }
 
