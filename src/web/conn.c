@@ -46,13 +46,6 @@ struct slice conn_server_date(struct conn_server *server)
 
 /* ---- lists of a server ---- */
 
-static void conn_server_remove(struct conn_server *server, struct conn *conn)
-{
-    if (server->drain_at == conn) server->drain_at = conn->next;
-    DL_DELETE(server->conns, conn);
-    server->counters.connections--;
-}
-
 void conn_leave_line(struct conn *conn)
 {
     if (conn->line == NULL) return;
@@ -146,7 +139,8 @@ static void on_conn_gone(uv_handle_t *handle)
     http_reader_free(conn->http);
     ws_stream_close(&conn->ws);
     conn_drop_pending(conn);
-    conn_server_remove(server, conn);
+    DL_DELETE(server->conns, conn);
+    server->counters.connections--;
     server->ending--;
     if (conn->is_owed) server->handler.on_closed(server->handler.owner, conn, conn->end);
     ip_counts_leave(&server->addresses, conn->address);

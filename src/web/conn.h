@@ -116,9 +116,8 @@ struct conn_server *conn_server_new(const struct conn_server_options *options);
 const struct conn_counters *conn_server_counters(const struct conn_server *server);
 
 /* Starts draining: idle HTTP connections end, WebSockets are closed with 1012, and later
- * answers say "Connection: close". Closes at most `per_turn` WebSockets in each turn of the
- * loop; 0 = all. */
-void conn_server_drain(struct conn_server *server, unsigned per_turn);
+ * answers say "Connection: close". */
+void conn_server_drain(struct conn_server *server);
 /* Ends all connections. Frees the server after the last one and calls on_stopped. */
 void conn_server_stop(struct conn_server *server, void (*on_stopped)(void *owner), void *owner);
 

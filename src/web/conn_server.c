@@ -298,15 +298,13 @@ struct conn_server *conn_server_new(const struct conn_server_options *options)
     server->ping = ws_ping_frame();
     wheel_init(&server->wheel, uv_now(options->loop));
 
-    server->prepare.data = server->check.data = server->tick.data = server->turn.data =
-        server->again.data = server;
+    server->prepare.data = server->check.data = server->tick.data = server->again.data = server;
     server->turns = 1;
     uv_prepare_init(server->loop, &server->prepare);
     uv_check_init(server->loop, &server->check);
     uv_timer_init(server->loop, &server->tick);
-    uv_idle_init(server->loop, &server->turn);
     uv_idle_init(server->loop, &server->again);
-    server->handles_open = 5;
+    server->handles_open = 4;
     uv_prepare_start(&server->prepare, on_prepare);
     uv_check_start(&server->check, on_check);
     uv_timer_start(&server->tick, on_tick, WHEEL_TICK_MS, WHEEL_TICK_MS);
@@ -324,23 +322,7 @@ void conn_server_skip(struct conn_server *server, uint64_t ms)
     server_check_deadlines(server);
 }
 
-/* Closes the next few WebSockets. */
-static void on_drain_turn(uv_idle_t *handle)
-{
-    struct conn_server *server = handle->data;
-    unsigned closed = 0;
-
-    while (server->drain_at != NULL && closed < server->drain_per_turn) {
-        struct conn *conn = server->drain_at;
-        server->drain_at = conn->next;
-        if (conn->state != CONN_WEBSOCKET) continue;
-        conn_close(conn, WS_RESTART, CONN_END_DRAIN);
-        closed++;
-    }
-    if (server->drain_at == NULL) uv_idle_stop(&server->turn);
-}
-
-void conn_server_drain(struct conn_server *server, unsigned per_turn)
+void conn_server_drain(struct conn_server *server)
 {
     if (server->is_draining || server->is_stopping) return;
     server->is_draining = true;
@@ -349,12 +331,10 @@ void conn_server_drain(struct conn_server *server, unsigned per_turn)
             conn->state == CONN_HTTP && (conn->phase == PHASE_FIRST || conn->phase == PHASE_NEXT);
         if (is_idle && conn->out.count == 0 && conn->pending == NULL) {
             conn_end(conn, CONN_END_DRAIN);
+        } else if (conn->state == CONN_WEBSOCKET) {
+            conn_close(conn, WS_RESTART, CONN_END_DRAIN);
         }
     }
-    server->drain_at = server->conns;
-    server->drain_per_turn = per_turn == 0 ? UINT32_MAX : per_turn;
-    uv_idle_start(&server->turn, on_drain_turn);
-    on_drain_turn(&server->turn);
 }
 
 static void on_handle_closed(uv_handle_t *handle)
@@ -377,7 +357,6 @@ void conn_server_stop(struct conn_server *server, void (*on_stopped)(void *owner
     uv_close((uv_handle_t *)&server->prepare, on_handle_closed);
     uv_close((uv_handle_t *)&server->check, on_handle_closed);
     uv_close((uv_handle_t *)&server->tick, on_handle_closed);
-    uv_close((uv_handle_t *)&server->turn, on_handle_closed);
     uv_close((uv_handle_t *)&server->again, on_handle_closed);
 }
 struct shared **conn_kept(struct conn *conn, size_t place, size_t count)

@@ -93,15 +93,12 @@ struct conn_server {
     uv_prepare_t prepare; /* sends everything queued before the loop waits; `check` does so after */
     uv_check_t check;
     uv_timer_t tick;
-    uv_idle_t turn;  /* runs while a drain is spread over several turns */
     uv_idle_t again; /* runs while a flush has left more to do */
     unsigned handles_open;
     uint64_t ending; /* connections that have ended but are not yet freed */
     struct conn_handler handler;
     struct conn_limits limits;
     bool admin, is_draining, is_stopping;
-    unsigned drain_per_turn;
-    struct conn *drain_at; /* the next connection to close */
     struct buf every;
     struct buf scratch; /* for the head of a response */
     struct conn *conns;

@@ -132,7 +132,7 @@ static void a_drain_closes_all_websockets(void **state)
     struct client *working = client_open(server);
     client_get(working, "/later");
     UNTIL(server, server->waiting != NULL);
-    conn_server_drain(server->conns, 2);
+    conn_server_drain(server->conns);
     UNTIL(server, client_read(idle));
     for (int i = 0; i < 5; i++) {
         UNTIL(server, client_read(clients[i]) || clients[i]->got.len > 0);

@@ -74,7 +74,7 @@ static void on_unready(uv_timer_t *timer)
 }
 
 /* Each report also reaches the pages that have joined since the last one. A draining node sends its
- * pages away itself, a few at a time. */
+ * pages away itself. */
 static void follow_readiness(struct web_thread *thread)
 {
     uint64_t patience_ms = 2 * (uint64_t)thread->config->cluster.election_timeout_ms;
@@ -201,7 +201,7 @@ static void drain(struct web_thread *thread)
     thread->is_draining = true;
     listener_stop(thread->listener);
     thread->listener = NULL;
-    conn_server_drain(thread->server, 0);
+    conn_server_drain(thread->server);
     background_stored(thread->background, UINT64_MAX); /* ends all waits for the store */
 }
 
