@@ -296,7 +296,7 @@ static void add_web(struct buf *out, const struct web_counters *web)
 {
     json_open(out, "web");
     json_add_u64(out, "browsers", web->conn.websockets);
-    json_add_u64(out, "subscriptions", web->subscriptions);
+    json_add_u64(out, "subscriptions", web->views);
     json_add_u64(out, "queued_bytes", web->conn.queued_bytes);
     json_open(out, "closed");
     json_add_u64(out, "client", web->conn.closed[CONN_END_CLIENT]);

@@ -30,8 +30,7 @@ struct bot_rejections { /* of one bot's incoming webhook, on this node */
 
 struct web_counters { /* of one web thread; in a report, the sum of all */
     struct conn_counters conn;
-    uint64_t views;         /* mounted at the moment */
-    uint64_t subscriptions; /* readers of topics at the moment */
+    uint64_t views; /* mounted at the moment */
     uint64_t rooms_shown;
     size_t http_counts_used;
     struct http_count http_counts[HTTP_COUNTS_MAX];

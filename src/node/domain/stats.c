@@ -66,7 +66,6 @@ void stats_web(const struct stats *stats, struct web_counters *sum)
         for (size_t k = 0; k < from->rejections_used; k++)
             web_counters_add_rejections(sum, &from->rejections[k]);
         sum->views += from->views;
-        sum->subscriptions += from->subscriptions;
         sum->rooms_shown += from->rooms_shown;
         for (size_t k = 0; k < HTTP_ROUTES_MAX; k++)
             histogram_merge(&sum->http_duration[k], &from->http_duration[k]);

@@ -324,7 +324,6 @@ static void on_second(uv_timer_t *timer)
         add_admin(&counters->conn, conn_server_counters(thread->admin_server));
     counters->rooms_shown = rooms_count(thread->rooms);
     counters->views = viewers_count(thread->viewers);
-    counters->subscriptions = counters->views;
     msg->msg.kind = MSG_COUNTERS;
     msg->thread_number = thread->number;
     msg->counters = *counters;
