@@ -310,7 +310,6 @@ static void respond(void *owner, const struct audit *audit)
                               .on_bots = tab == TAB_BOTS,
                               .on_deleting = tab == TAB_DELETING,
                               .on_log = tab >= TAB_LOG && page->task == NULL};
-    struct render render;
     memcpy(view.tabs, tabs, sizeof tabs);
     view.tabs[tab].current = "page";
     view.rows = arena_take(&page->arena, ROWS_MAX * sizeof *view.rows);
@@ -323,8 +322,7 @@ static void respond(void *owner, const struct audit *audit)
     fill_backup(page, &view);
     fill_health(page, &view);
     fill_refused_bots(page, &view);
-    form_page_render(page, &render);
-    admin_render(&render, &view, NULL);
+    form_page_render(page, &admin_template, &view);
     form_page_respond(page, "Administration");
 }
 

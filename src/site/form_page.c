@@ -62,11 +62,13 @@ static void form_page_free(struct form_page *page)
 
 /* ---- responses ---- */
 
-void form_page_render(struct form_page *page, struct render *render)
+void form_page_render(struct form_page *page, const struct template *template, const void *view)
 {
     struct site *site = page->ctx->api->site;
+    struct render render;
     buf_reset(&site->html);
-    render_init(render, RENDER_HTML, RENDER_ALL, &site->html);
+    render_init(&render, RENDER_HTML, RENDER_ALL, &site->html);
+    template->render(&render, view, NULL);
 }
 
 static void add_wait(const struct form_page *page)

@@ -73,8 +73,8 @@ void form_page_respond_at(struct form_page *page, struct slice path);
 void form_page_redirect(struct form_page *page, struct slice to);
 void form_page_fail(struct form_page *page, int status, const char *message); /* calls `show` */
 
-/* Prepares to render the page's template into site->html. */
-void form_page_render(struct form_page *page, struct render *render);
+/* Renders the page's template into site->html. */
+void form_page_render(struct form_page *page, const struct template *template, const void *view);
 /* The text that was typed into a field, if the task with this action has failed; else empty. */
 struct slice form_page_typed(const struct form_page *page, const struct action *action,
                              const char *field);

@@ -110,7 +110,6 @@ static void show(struct form_page *page)
 {
     const struct request_context *ctx = page->ctx;
     struct room_settings_page view;
-    struct render render;
     const struct room_card *card = catalog_find(ctx->catalog, room_access_name(ctx->room));
     if (card == NULL || context_has_lost_room(ctx)) {
         form_page_redirect(page, slice_from(card == NULL ? "/?e=room_deleted" : "/?e=left_room"));
@@ -121,8 +120,7 @@ static void show(struct form_page *page)
         return;
     }
     fill(page, &view, card);
-    form_page_render(page, &render);
-    room_settings_render(&render, &view, NULL);
+    form_page_render(page, &room_settings_template, &view);
     form_page_respond_settings(page);
 }
 

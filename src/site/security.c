@@ -107,7 +107,6 @@ static void show(struct form_page *page)
     const struct accounts *accounts = page->ctx->accounts;
     const struct account *account = find_owner(page);
     const struct report *report = page->ctx->thread->report;
-    struct render render;
     if (account == NULL || !account_has_password(account)) {
         site_add_sign_in_path(&page->text, page->back);
         form_page_redirect(page, form_page_keep(page));
@@ -135,8 +134,7 @@ static void show(struct form_page *page)
         view.has_form = view.enrols = false;
     }
     if (view.enrols) fill_seed(page, &view);
-    form_page_render(page, &render);
-    security_render(&render, &view, NULL);
+    form_page_render(page, &security_template, &view);
     form_page_respond(page, view.heading);
 }
 

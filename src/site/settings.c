@@ -162,7 +162,6 @@ static void show(struct form_page *page)
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
     const struct credential *token = account_first(account, CREDENTIAL_TOKEN);
     struct slice done = page->task == NULL ? params_get(&page->query, "done") : slice_of("");
-    struct render render;
     if (is_signing_out(page)) {
         sign_out(page);
         return;
@@ -187,8 +186,7 @@ static void show(struct form_page *page)
     fill_picture(page, &view, account);
     fill_notifications(page, &view, &account->choices);
     fill_typed(page, &view);
-    form_page_render(page, &render);
-    settings_render(&render, &view, NULL);
+    form_page_render(page, &settings_template, &view);
     form_page_respond_settings(page);
 }
 

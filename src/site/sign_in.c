@@ -206,7 +206,6 @@ void sign_in_show(struct form_page *page)
 {
     const struct principal *principal = &page->ctx->caller.principal;
     struct sign_in_page view = {.f = page->view};
-    struct render render;
     view.team = accounts_team(page->ctx->accounts, page->ctx->thread->config->ui.title);
     if (principal->kind == PRINCIPAL_ACCOUNT) view.signed_in_as = principal_name(principal);
     if (page->ctx->route == ROUTE_JOIN || page->ctx->route == ROUTE_RESET)
@@ -219,8 +218,7 @@ void sign_in_show(struct form_page *page)
         view.warning = view.outside_name.len > 0
                            ? slice_of("")
                            : slice_from(chat_rejection_message(CHAT_NEEDS_PROVIDER));
-    form_page_render(page, &render);
-    sign_in_render(&render, &view, NULL);
+    form_page_render(page, &sign_in_template, &view);
     form_page_respond(page, view.heading);
 }
 
