@@ -24,7 +24,10 @@
 
 #define fail(cli, ...) cli_report(cli, "nightly-backup", CLI_REJECTED, __VA_ARGS__)
 
-enum { SKIP_MAX_S = 3600 }; /* read markers change without an event */
+enum {
+    SKIP_MAX_S = 3600, /* read markers change without an event */
+    JITTER_MS = 3000   /* of the timer */
+};
 
 struct round {
     const struct cli *cli;
@@ -106,7 +109,8 @@ static uint32_t back_up(struct round *round, bool is_scheduled)
     snprintf(round->stamp, PATH_MAX, "%s/.last-round", dir);
     round->is_daily = !is_scheduled || stat(round->stamp, &last) != 0 ||
                       localtime_r(&last.st_mtime, &(struct tm){0})->tm_yday != today.tm_yday;
-    if (!round->is_daily && llabs(now - last.st_mtime) < SKIP_MAX_S && is_current(round)) return 0;
+    if (!round->is_daily && llabs(now - last.st_mtime) < SKIP_MAX_S && is_current(round))
+        return (uint32_t)cli_report(round->cli, "nightly-backup", 0, "skipped: nothing is new");
     (void)unlink(round->stamp);
     if (make_backup(round) != 0) return CHECK_BIT(CHECK_BACKUP);
     if (round->config.backup.command[0] != '\0' && run_command(round) != 0)
@@ -152,7 +156,7 @@ int nightly_round(const struct args *args, bool is_scheduled)
     const struct cli *cli = args->cli;
     struct round *round = mem_new(sizeof *round);
     const char *data_dir = round->config.node.data_dir;
-    uint32_t failed = 0;
+    uint32_t failed = 0, last_every_ms;
     uint64_t age_ms;
     round->cli = cli;
     load_settings(round);
@@ -160,6 +164,10 @@ int nightly_round(const struct args *args, bool is_scheduled)
     if (!checks_load(data_dir, CHECK_BACKUP_FILE, &failed, &age_ms))
         (void)checks_save(data_dir, CHECK_BACKUP_FILE, 0);
     uint32_t every_ms = (uint32_t)args_number(args, "every", round->config.backup.every_ms);
+    /* A start by hand comes before the timer is due. systemd's TRIGGER_UNIT is set for both. */
+    if (!args_has(args, "every") &&
+        checks_load(data_dir, CHECK_EVERY_FILE, &last_every_ms, &age_ms))
+        is_scheduled = age_ms + JITTER_MS >= last_every_ms;
     (void)checks_save(data_dir, CHECK_EVERY_FILE, every_ms);
     if (args_has(args, "set-timer") && !round->is_misconfigured)
         round->is_misconfigured = !schedule_set_timer(cli, every_ms);
@@ -177,9 +185,7 @@ int nightly_round(const struct args *args, bool is_scheduled)
 
 static int run_nightly(const struct args *args)
 {
-    if (args_has(args, "every")) return schedule_repeat(args);
-    /* From version 252 on, systemd sets this variable if a timer has started the service. */
-    return nightly_round(args, cli_environment(args->cli, "TRIGGER_UNIT") != NULL);
+    return args_has(args, "every") ? schedule_repeat(args) : nightly_round(args, false);
 }
 
 static const struct option_spec nightly_options[] = {

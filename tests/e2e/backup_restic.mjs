@@ -1,7 +1,7 @@
 // A single server backs up through restic, burns, and comes back by the commands of the manual.
 //
-// BACKUP_TEST_FILES is the number of uploaded files. BACKUP_TEST_REPOSITORY replaces the folder that
-// stands in for the store; restic also gets the AWS_ variables. green.mjs covers the systemd units.
+// BACKUP_TEST_FILES is the number of uploaded files. BACKUP_TEST_REPOSITORY replaces the folder
+// that stands in for the store; restic also gets the AWS_ variables. green.mjs covers the units.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -63,7 +63,10 @@ test('everything up to the last round comes back after a fire', limit, async t =
     t.diagnostic(`${what}: ${Date.now() - began} ms; user and system time ${times}`);
   };
   const follow = heading => timed(heading, commandsOf('backups.md', heading));
-  const round = what => timed(what, 'TRIGGER_UNIT=timer systemctl start livetea-backup');
+  const round = what => {
+    server.makeDue();
+    return timed(what, 'systemctl start livetea-backup');
+  };
   const stored = async () =>
     JSON.parse(await type('/root/store stats --mode raw-data --json')).total_size;
 

@@ -5,13 +5,12 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { BackupServer, filesBelow } from '../lib/backup_server.mjs';
+import { BackupServer, filesBelow, setAge } from '../lib/backup_server.mjs';
 import { program } from '../lib/cluster.mjs';
 import { PIECE, sendFiles } from '../lib/files.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
-const byTimer = { TRIGGER_UNIT: 'livetea-backup.timer' };
 const inPlace = { LIVETEA_BACKUP_FILES: 'in_place', LIVETEA_BACKUP_COMMAND: 'ls "$BACKUP_FILES"' };
 const nightly = ['nightly-backup'];
 
@@ -23,18 +22,17 @@ const reports = (server, check, value) =>
     20_000,
   );
 
-function setAge(file, minutes) {
-  const time = new Date(Date.now() - minutes * 60_000);
-  fs.utimesSync(file, time, time);
-}
-
 test('a round is skipped only if a good one has saved everything lately', limit, async t => {
   const server = await BackupServer.start(t);
   server.env.LIVETEA_BACKUP_COMMAND = 'printf $BACKUP_PRUNE; test ! -e ../broken';
-  const round = (code = 0) => server.run(code, nightly, byTimer);
+  const round = (code = 0) => {
+    server.makeDue();
+    return server.run(code, nightly);
+  };
+  server.env.LIVETEA_BACKUP_EVERY = '15m';
   await server.node.say('lobby', 'one');
-  assert.equal(await round(), 'yes');
-  assert.equal(await round(), '');
+  assert.equal(await server.run(0, nightly), 'yes');
+  assert.match(await round(), /^[^:]+: skipped/);
   await server.node.say('lobby', 'two');
   assert.equal(await round(), 'no');
   setAge(`${server.backups}/.last-round`, 61);

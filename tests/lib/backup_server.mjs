@@ -10,6 +10,15 @@ export const filesBelow = dir =>
     .map(name => path.join(dir, name))
     .filter(file => fs.statSync(file, { throwIfNoEntry: false })?.isFile());
 
+/**
+ * @param {string} file
+ * @param {number} minutes
+ */
+export function setAge(file, minutes) {
+  const time = new Date(Date.now() - minutes * 60_000);
+  fs.utimesSync(file, time, time);
+}
+
 export class BackupServer {
   /** @param {import('node:test').TestContext} t */
   static async start(t) {
@@ -30,6 +39,11 @@ export class BackupServer {
       LIVETEA_BACKUP_DIR: server.backups,
     };
     return server;
+  }
+
+  /* Lets a quarter of an hour pass, so that the next round counts as the timer's. */
+  makeDue() {
+    setAge(`${this.node.dataDir}/backup-every`, 15);
   }
 
   /** @param {string} name */
