@@ -71,6 +71,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         openapi positions programs push_cluster receivers relay restart rolling signed slack_import
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
         new_credentials reserved_names restore_place slack_mistakes unavailable warnings
+        backup_restic backup_rounds
         slack_cursor slack_ts ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
