@@ -43,7 +43,7 @@ static bool takes_passwords(const struct request_context *ctx, const struct http
     if (config->http.behind_proxy && scheme.len > 0) return slice_starts(scheme, slice_of("https"));
     if (config->http.behind_proxy && http_header_is_there(request, "X-Forwarded-For"))
         return config_is_secure(ctx->thread->config);
-    /* A browser at "localhost" is on a container's host, though it comes from a bridge's address. */
+    /* A container's host opens "localhost", but comes from the address of a bridge. */
     char url[URL_MAX + 1];
     if (origin_by_local_name(url, config->http.public_url, origin_local_name(request->host)) &&
         !trusted_networks_is_forwarded(request))

@@ -88,7 +88,7 @@ static bool has_unclaimed(const struct json *people)
 }
 
 /* Comes before Caddy's site, so that strangers never reach an open chat. Adds a link for an
- * administrator until the first person has joined. It replaces earlier ones, which may lie in logs. */
+ * administrator until the first person has joined. Earlier links may lie in logs, so they end. */
 static bool enable_accounts(struct setup *setup, struct buf *link)
 {
     LOCAL_RESPONSE(response);

@@ -14,7 +14,7 @@
 #include "setup/setup.h"
 
 #define FIRST_WORDS "# Written by `livetea setup`"
-/* Of deploy/livetea.conf in release 0.4.0. An upgrade leaves that file in place. */
+/* An upgrade leaves the sample of release 0.4.0 in place. */
 #define OLD_SAMPLE_HASH UINT64_C(0x7f2f6b69955295bd)
 
 enum { FIRST_LINE_SIZE = 80 };

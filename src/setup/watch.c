@@ -58,7 +58,8 @@ static bool should_respond(const struct json *member)
                      check_names[CHECK_HTTPS]);
 }
 
-/* A machine cannot test its own firewall. Plain HTTP gets status 400 from port 443, whatever the certificate is. */
+/* A machine cannot test its own firewall. Plain HTTP gets status 400 from port 443, whatever the
+ * certificate is. */
 static void try_other(struct watch *watch, struct setup *setup)
 {
     char address[ADDRESS_MAX + 1], url[URL_MAX + ADDRESS_MAX];

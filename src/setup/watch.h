@@ -1,5 +1,5 @@
-/* Opens the chat through this machine's Caddy, tries the other machines' port 443, and leaves the result for the node
- * (cluster/health/checks.h). */
+/* Opens the chat through this machine's Caddy, tries the other machines' port 443, and leaves the
+ * result for the node (cluster/health/checks.h). */
 #pragma once
 #include "setup/setup.h"
 

@@ -354,7 +354,12 @@ describe('a cluster answers as described', () => {
     const operator = as(team.token());
     const closed = await operator('GET /api/rooms/{room}/threads/{number}/following', 409, { params: { room: 'lobby', number: 1 } });
     assert.match(JSON.stringify(closed), /accounts_off/);
-    const { id } = await until('accounts are enabled', () => operator('POST /api/accounts/enable', 201), 30_000, 100);
+    const enable = () =>
+      until('accounts are enabled', () => operator('POST /api/accounts/enable', 201), 30_000, 100);
+    for (let links = 0; links < 16; links++) await enable();
+    await until('the links are revoked', () =>
+      operator('POST /api/accounts/enable', 200, { body: { replace: true } }), 30_000, 100);
+    const { id } = await enable();
     await operator('POST /api/accounts', 201, { body: { login: 'kari', name: 'Kari', password } });
     const session = await as()('POST /api/sessions', 201, { body: { login: 'kari', password } }), kari = as(session.token);
     await as()('GET /api/me', 401);

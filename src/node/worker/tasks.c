@@ -294,6 +294,7 @@ static bool admit_password(struct run *run)
 {
     struct task *task = run->task;
     struct sign_in_services *services = run->client.services;
+    if (services == NULL) return task_reject(task, CHAT_FORBIDDEN); /* a live page */
     if (run->client.needs_tls != NULL)
         return task_fail(task, 403, "needs_tls", NULL, run->client.needs_tls);
     struct guesser guesser = guesser_of(run);
