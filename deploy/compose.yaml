@@ -1,17 +1,23 @@
-# Live Tea in containers: one node, and two more by join tokens: docs/containers.md.
+# Live Tea in containers: one node with backups, and two more nodes by join tokens. In this folder:
 #
-#     docker compose -f deploy/compose.yaml up -d --wait
+#     docker compose up -d --wait
 #
-# Then open http://localhost:4001. For TLS under a DNS name, add compose.tls.yaml.
+# Then open http://localhost:4001. Your choices go into the file .env: docs/containers.md.
 name: livetea
 
-x-node: &node
+x-container: &container
   image: localhost/livetea
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 40s
+  logging: { driver: json-file, options: { max-size: 10m, max-file: "5" } }
+
+x-node: &node
+  <<: *container
+  env_file: [{ path: .env, required: false }]
   healthcheck:
     test: [CMD, livetea, status, --ready]
     interval: 30s
@@ -33,9 +39,14 @@ services:
       LIVETEA_CLUSTER_JOIN: ${COMPOSE_PROFILES:+tea-2=tea-2:7000}
       LIVETEA_CLUSTER_JOIN_TOKEN: ${TEA_TOKEN:-}
       LIVETEA_CLUSTER_LISTEN: tea-1:7000
-      LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4001
+      LIVETEA_HTTP_LISTEN: ":4000"
+      LIVETEA_HTTP_PUBLIC_URL: ${LIVETEA_HTTP_PUBLIC_URL:-http://${TEA_HOST:-localhost}:4001}
     ports: ["${TEA_LISTEN:-127.0.0.1}:4001:4000"]
-    volumes: ["secret:/etc/livetea:ro", "tea-1:/var/lib/livetea"]
+    volumes: &first-volumes
+      - secret:/etc/livetea:ro
+      - tea-1:/var/lib/livetea
+      - backups:/var/backups/livetea
+    working_dir: /var/backups/livetea # for `livetea backup FILE` and `livetea restore FILE`
   tea-2:
     <<: *node
     profiles: [three]
@@ -43,7 +54,8 @@ services:
     environment:
       <<: *joins
       LIVETEA_CLUSTER_LISTEN: tea-2:7000
-      LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4002
+      LIVETEA_HTTP_LISTEN: ":4000"
+      LIVETEA_HTTP_PUBLIC_URL: ${LIVETEA_HTTP_PUBLIC_URL:-http://${TEA_HOST:-localhost}:4002}
     ports: ["${TEA_LISTEN:-127.0.0.1}:4002:4000"]
     volumes: ["secret:/etc/livetea:ro", "tea-2:/var/lib/livetea"]
   tea-3:
@@ -53,12 +65,25 @@ services:
     environment:
       <<: *joins
       LIVETEA_CLUSTER_LISTEN: tea-3:7000
-      LIVETEA_HTTP_PUBLIC_URL: http://${TEA_HOST:-localhost}:4003
+      LIVETEA_HTTP_LISTEN: ":4000"
+      LIVETEA_HTTP_PUBLIC_URL: ${LIVETEA_HTTP_PUBLIC_URL:-http://${TEA_HOST:-localhost}:4003}
     ports: ["${TEA_LISTEN:-127.0.0.1}:4003:4000"]
     volumes: ["secret:/etc/livetea:ro", "tea-3:/var/lib/livetea"]
+  # It does not share tea-1's network, because it would lose that network when tea-1 restarts.
+  backup:
+    <<: *container
+    command: [nightly-backup, --every, "${LIVETEA_BACKUP_EVERY:-24h}"]
+    # Only this container gets the keys of the store for the copies.
+    env_file: [{ path: .env, required: false }, { path: store.env, required: false }]
+    environment:
+      LIVETEA_NODE: http://tea-1:4000
+      LIVETEA_NODE_NAME: tea-1
+    volumes: *first-volumes
+    working_dir: /var/backups/livetea
 
 volumes:
   secret: # empty, unless the Compose file of release 0.2.0 put the secret there
+  backups:
   tea-1:
   tea-2:
   tea-3:

@@ -1,84 +1,93 @@
-// The container files in deploy/: a node accepts their settings, and the files match each other.
+// The image's and Compose's files: a node accepts their settings, and they keep the rules whose
+// effect only a real engine shows (scripts/try-containers).
 import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { parse, parseAllDocuments } from 'yaml';
-import { freePorts, run, top } from '../lib/cluster.mjs';
+import { after, test } from 'node:test';
+import { run, top } from '../lib/cluster.mjs';
+import { imageVariables, projectOf } from '../lib/compose_files.mjs';
+import { commandsOf } from '../lib/manual.mjs';
 
 const read = name => fs.readFileSync(path.join(top, name), 'utf8');
 const port = address => Number(address.split(':').at(-1));
 
-const image = read('deploy/Containerfile').replaceAll('\\\n', ' ');
-const instruction = name => image.split('\n').findLast(line => line.startsWith(`${name} `)).slice(name.length + 1);
-const imageSettings = Object.fromEntries(instruction('ENV').split(/\s+/).map(pair => pair.split('=')));
+const plain = projectOf({ COMPOSE_PROFILES: 'three', PORT: '8080' });
+const demo = projectOf({ COMPOSE_FILE: 'compose.demo.yaml' });
+const tls = projectOf({ COMPOSE_FILE: 'compose.yaml:compose.tls.yaml', TEA_HOST: 'tea.example' });
 
-describe('a node accepts its settings', () => {
-  let dir;
-  before(() => {
-    dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-containers-'));
-    fs.writeFileSync(path.join(dir, 'secret'), '0123456789'.repeat(4), { mode: 0o600 });
+const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-containers-'));
+fs.writeFileSync(`${dir}/secret`, '0123456789'.repeat(4), { mode: 0o600 });
+after(() => fs.rmSync(dir, { recursive: true }));
+
+/* Runs check-config as in the container. Resolves to a function that returns a setting. */
+async function settingsOf(name, given) {
+  const env = {
+    ...imageVariables,
+    ...given,
+    LIVETEA_CLUSTER_JOIN_TOKEN: '',
+    LIVETEA_NODE_NAME: name,
+    LIVETEA_NODE_DATA_DIR: `${dir}/data`,
+    LIVETEA_NODE_SECRET_FILE: `${dir}/secret`,
+  };
+  const { code, out, err } = await run(['check-config'], { env });
+  assert.deepEqual([code, err], [0, '']);
+  return (section, key) => RegExp(`^\\[${section}\\][^]*?^${key} = (.*?) +; `, 'm').exec(out)[1];
+}
+
+test('the image listens on PORT, or else on 4000', async () => {
+  assert.equal((await settingsOf('tea', {}))('http', 'listen'), ':4000');
+  assert.equal((await settingsOf('tea', { PORT: '8080' }))('http', 'listen'), ':8080');
+});
+
+for (const project of [plain, demo]) {
+  test(`the nodes of ${project.name} publish their ports only on loopback`, async () => {
+    for (const name of ['tea-1', 'tea-2', 'tea-3']) {
+      const { hostname, environment, ports } = project.services[name];
+      const setting = await settingsOf(hostname, environment);
+      const [outer, inner] = ['public_url', 'listen'].map(key => port(setting('http', key)));
+      assert.equal(setting('cluster', 'advertise'), `${name}:7000`);
+      assert.deepEqual(ports, [`127.0.0.1:${outer}:${inner}`]);
+    }
   });
-  after(() => fs.rmSync(dir, { recursive: true }));
+}
 
-  /* Runs check-config as in the container, with its volumes in `dir`. Resolves to the settings. */
-  async function settingsOf(name, given) {
-    const env = { ...imageSettings, ...given, LIVETEA_NODE_NAME: name };
-    env.LIVETEA_NODE_DATA_DIR = env.LIVETEA_NODE_DATA_DIR.replace(instruction('VOLUME'), dir);
-    const { code, out, err } = await run(['check-config'], {
-      env: { LIVETEA_NODE_SECRET_FILE: path.join(dir, 'secret'), ...env },
-    });
-    assert.deepEqual([code, err], [0, '']);
-    return Object.fromEntries(out.split(/^\[/m).slice(1).map(section => [section.split(']')[0],
-      Object.fromEntries([...section.matchAll(/^(\w+) = (.*?) +; /gm)].map(([, key, value]) => [key, value]))]));
+test('every log is bounded, and no service pulls the local image', () => {
+  for (const [name, service] of [tls, demo].flatMap(one => Object.entries(one.services))) {
+    assert.ok(service.logging?.options['max-size'], name);
+    if (service.image.startsWith('localhost/')) assert.equal(service.pull_policy, 'never', name);
   }
+});
 
-  test('the image alone', () => settingsOf('tea-1', {}));
+test('Caddy has a network with IPv6', () => {
+  assert.ok(tls.services.caddy.networks.some(name => tls.networks[name]?.enable_ipv6));
+});
 
-  test('the Compose file', async () => {
-    const text = read('deploy/compose.yaml').replaceAll(/\$\{\w+:[-+]([^}]*)\}/g, '$1');
-    const { services } = parse(text, { merge: true });
-    const nodes = Object.entries(services).filter(([, service]) => service.hostname);
-    assert.equal(nodes.length, 3);
-    for (const [name, { hostname, environment, ports, healthcheck }] of nodes) {
-      const { http, cluster } = await settingsOf(hostname, { ...environment, LIVETEA_CLUSTER_JOIN_TOKEN: '' });
-      assert.equal(cluster.advertise, `${name}:7000`);
-      assert.deepEqual(ports, [`127.0.0.1:${port(http.public_url)}:${port(http.listen)}`]);
+test("the manual's container returns after a reboot, and requires accounts", () => {
+  const commands = commandsOf('containers.md', 'Start a closed chat');
+  assert.match(commands, /--restart unless-stopped[^]*LIVETEA_ACCOUNTS_REQUIRED=true/);
+});
 
-      const [, program, ...args] = healthcheck.test;
-      const [nobody] = await freePorts(1);
-      const { code } = await run(args, { env: { LIVETEA_NODE: `http://127.0.0.1:${nobody}` } });
-      assert.deepEqual([program, code], ['livetea', 4], 'exit 4: no node answers');
-    }
-  });
-
-  test('the Kubernetes file', async () => {
-    const objects = parseAllDocuments(read('deploy/kubernetes.yaml')).map(document => document.toJS());
-    const services = objects.filter(object => object.kind === 'Service');
-    const { metadata, spec } = objects.find(object => object.kind === 'StatefulSet');
-    const pod = spec.template.spec, [container] = pod.containers;
-    const links = pod.enableServiceLinks === false ? [] : services
-      .map(service => [`${service.metadata.name.toUpperCase().replaceAll('-', '_')}_SERVICE_HOST`, '10.0.0.1']);
-    for (let i = 0; i < spec.replicas; i++) {
-      const name = `${metadata.name}-${i}`;
-      const env = Object.fromEntries([...links, ...container.env.map(({ name: key, value, valueFrom }) =>
-        [key, value?.replace('$(LIVETEA_NODE_NAME)', name) ?? (valueFrom.fieldRef.fieldPath === 'metadata.name' && name)])]);
-      const { http, cluster } = await settingsOf(name, env);
-      assert.equal(cluster.advertise, `${name}.${spec.serviceName}:${port(cluster.listen)}`);
-      assert.deepEqual(container.ports.map(one => [one.name, one.containerPort]),
-        [['http', port(http.listen)], ['admin', port(http.admin_listen)], ['cluster', port(cluster.listen)]]);
-      assert.equal(port(env.LIVETEA_NODE), port(http.admin_listen));
-    }
-    const { runAsUser, runAsGroup } = pod.securityContext;
-    assert.equal(instruction('USER'), `${runAsUser}:${runAsGroup}`);
-  });
+const needsGit = { skip: spawnSync('git').error && 'git is not installed' };
+test('the build stage finds the commit of a clone', needsGit, () => {
+  const kept = read('.dockerignore').match(/(?<=^!\/)\.git.*/gm);
+  const script = `git init -q clone && cd clone
+    git -c user.name=Kari -c user.email=kari@example.com commit -q --allow-empty -m Tea
+    git pack-refs --all && git rev-parse --short=7 HEAD
+    mkdir ../context && cp -r --parents ${kept.join(' ')} ../context && cd ../context
+    ${/^RUN (.*\.git.*)/m.exec(read('deploy/Containerfile'))[1]}
+    git rev-parse --short=7 HEAD`;
+  const options = { cwd: dir, env: { PATH: process.env.PATH }, encoding: 'utf8' };
+  assert.match(execFileSync('sh', ['-ec', script], options), /^(\w{7})\n\1\n$/);
 });
 
 test('no file that git ignores gets into an image, such as a history or secret', () => {
   const ignored = new Set(read('.dockerignore').split('\n'));
-  const missing = read('.gitignore').trim().split('\n')
-    .map(line => line.startsWith('/') ? line.replace(/\/$/, '') : `**/${line}`)
+  const missing = read('.gitignore')
+    .trim()
+    .split('\n')
+    .map(line => (line.startsWith('/') ? line.replace(/\/$/, '') : `**/${line}`))
     .filter(line => !ignored.has(line));
   assert.deepEqual(missing, []);
 });
