@@ -329,6 +329,7 @@ int node_start(struct node **out, const struct node_options *options, struct err
                                           .id = node->id,
                                           .secret = options->secret,
                                           .owner = node,
+                                          .origin = node_origin,
                                           .may_link = may_link,
                                           .on_link = on_link,
                                           .on_ask = node_on_ask,

@@ -97,6 +97,7 @@ struct node {
     struct fitness fitness;                     /* node_disk.c */
     struct gap gap;                             /* node_gap.c */
     struct history history;                     /* node_history.c */
+    uint64_t origin;                            /* node_digests.c */
     struct rollback rollback;                   /* node_rollback.c */
     struct mender mender;                       /* node_mend.c */
     struct healings healings;                   /* node_healing.c */

@@ -159,12 +159,12 @@ int node_on_heartbeat(struct node *node, const struct rpc_frame *frame)
     bool has_news = told->term != known.term || told->written_ms != known.written_ms;
     neighbour->keeps_up = neighbour->last.number >= node->own.due_number;
     if (node->raft_is_open) {
+        node_digests_heard(node, neighbour);
         node_rollback_heard(node, neighbour);
         size_t listed = node->history.progress.count;
         peer_progress_note(&node->history.progress, neighbour->id, &neighbour->last);
         /* After a lost secret, only a member in that file can make the token for this node. */
         if (node->history.progress.count > listed) node_history_rewrite(node);
-        node_digests_heard(neighbour);
     }
     node_note_backup(node, neighbour->last.last_backup_at_ms);
     bool is_back = neighbour->is_away;

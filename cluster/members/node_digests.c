@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/wire.h"
 #include "cluster/node_state.h"
 
 enum { DIFFERS_MS = 1000 }; /* enough for a status heartbeat from every node */
@@ -54,11 +55,34 @@ void node_digests_tick(struct node *node, uint64_t now_ms)
         node->options.dir->path, other->differs_at, other->name);
 }
 
-void node_digests_heard(struct neighbour *from)
+/* A leader that has applied its whole log has every event from before this node's start. */
+static bool leads_empty_chat(const struct node *node, const struct heartbeat *other)
 {
+    return other->number == 0 && other->state == RAFT_LEADER &&
+           other->term >= raft_current_term(&node->raft) && other->log_end.index > 0 &&
+           other->applied_index >= other->log_end.index;
+}
+
+void node_digests_heard(const struct node *node, struct neighbour *from)
+{
+    if (node->options.meta.number > 0 && leads_empty_chat(node, &from->last)) {
+        node_fatal_data(node, "the history in %s is not the cluster's: %s leads an empty chat",
+                        node->options.dir->path, from->name);
+    }
     if (from->last.number == 0 || from->compared.number != 0) return;
     /* Compare a node that is catching up later: reading old events is slow. */
     if ((from->last.flags & HEARTBEAT_CATCHING_UP) != 0) return;
     from->compared.number = from->last.number;
     from->compared.digest = from->last.digest;
+}
+
+uint64_t node_origin(void *owner)
+{
+    struct node *node = owner;
+    struct digest first;
+    /* An old image of a single server must still learn that it has members (node_rollback.h). */
+    if (!node->raft_is_open || node->raft.configuration.n < 2) return 0;
+    if (node->origin == 0 && fsm_digest(&node->fsm, 1, &first) == 0)
+        node->origin = little_load(&first, ORIGIN_SIZE);
+    return node->origin;
 }

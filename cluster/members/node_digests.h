@@ -9,5 +9,7 @@
 #include "cluster/gossip/heartbeat.h"
 
 /* Call it after each status heartbeat. */
-void node_digests_heard(struct neighbour *from);
+void node_digests_heard(const struct node *node, struct neighbour *from);
 void node_digests_tick(struct node *node, uint64_t now_ms);
+/* For the transport: the first bytes of the first event's digest, or 0 if that is unknown. */
+uint64_t node_origin(void *owner);

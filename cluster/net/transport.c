@@ -21,6 +21,7 @@ enum {
     HELLO_SIZE = 384,
     HELLO_KIND = 8,
     HELLO_ENCRYPTS = 9,
+    HELLO_ORIGIN = 10,
     HELLO_CLUSTER = 16,
     HELLO_TICKET = 16,
     HELLO_FROM = 32,
@@ -295,6 +296,11 @@ static int agree(struct hand *hand, const uint8_t theirs[NONCE_SIZE])
     return is_agreed ? 0 : UV_EACCES;
 }
 
+static uint64_t own_origin(const struct transport_options *options)
+{
+    return options->origin == NULL ? 0 : options->origin(options->owner);
+}
+
 static void hello_fill(struct hand *hand)
 {
     const struct transport_options *options = &hand->transport->options;
@@ -302,6 +308,7 @@ static void hello_fill(struct hand *hand)
     memcpy(hello, magic, sizeof magic);
     hello[HELLO_KIND] = (uint8_t)hand->kind;
     hello[HELLO_ENCRYPTS] = 1;
+    little_store(hello + HELLO_ORIGIN, own_origin(options), ORIGIN_SIZE);
     if (hand->kind == LINK_JOIN)
         memcpy(hello + HELLO_TICKET, options->ticket, JOIN_TICKET_SIZE);
     else
@@ -331,8 +338,12 @@ static const char *hello_check(struct hand *hand)
     hand->is_too_old = hello[HELLO_ENCRYPTS] == 0;
     if (hand->is_too_old) return "it " TRANSPORT_TOO_OLD;
     if (hello[HELLO_SIZE - 1] != 0 || hello[HELLO_ADDRESS] == 0) return "it has no address";
+    bool has_our_id = memcmp(hello + HELLO_CLUSTER, options->cluster, 16) == 0;
+    uint64_t theirs = little_load(hello + HELLO_ORIGIN, ORIGIN_SIZE), ours = own_origin(options);
+    if (has_our_id && theirs != 0 && ours != 0 && theirs != ours)
+        return "it has another chat, which was founded with the same peers";
     if (is_outsider) return NULL;
-    if (memcmp(hello + HELLO_CLUSTER, options->cluster, 16) != 0) return "it is of another cluster";
+    if (!has_our_id) return "it is of another cluster";
     if (little_load(hello + HELLO_TO, 8) != options->id) return "it looks for another node";
     if (hand->peer == options->id) return "it has this node's own id";
     if (!options->may_link(options->owner, hand->kind, hand->peer)) return "it is not a member";

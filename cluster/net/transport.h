@@ -3,7 +3,7 @@
  * A connection begins with a handshake, in which both sides prove that they know the cluster's
  * secret. Nothing else is read before. Sizes are fixed, and numbers little-endian:
  *
- *   client  "LVTEAC01" | kind u8 (enum link_kind) | encrypts u8 (1) | 6 zeros
+ *   client  "LVTEAC01" | kind u8 (enum link_kind) | encrypts u8 (1) | origin 6
  *           | cluster id 16, or for kind 4 a ticket | its id u64 | wanted id u64 | nonce 32
  *           | its name=host:port, zero padded to 304                                = 384 bytes
  *   server  nonce 32 | HMAC("sv2" | all of the above and this nonce) 32             =  64 bytes
@@ -14,6 +14,9 @@
  * the address, and whether the client is a member. If anything is wrong it closes the connection
  * without a response, and logs the reason if it differs from the client's last one.
  *
+ * Two foundings with the same peers have the same ids. Their origins differ (node_digests.h), so
+ * the server rejects the client, also for a question. Releases up to 0.4.0 send zeros: unknown.
+ *
  * Then the link is encrypted (cipher.h). The client's key is the first 16 bytes of HMAC("kcl" | the
  * handshake without the last proof), the server's that of HMAC("ksv" | the same).
  *
@@ -21,7 +24,7 @@
  * client it sends 0 for `encrypts`, and as a server it signs "srv" in place of "sv2".
  *
  * Nodes that are not members can ask questions (kind 3, membership.h). For these the server checks
- * only the proof. A node that has no cluster yet accepts no other kind.
+ * only the origin and the proof. A node that has no cluster yet accepts no other kind.
  *
  * A node with a join token does not have the secret yet (kind 4, join_token.h). It sends the
  * token's ticket, and both sides use the token's key in place of the secret. The nonces are then
@@ -46,6 +49,7 @@
 
 struct transport;
 
+enum { ORIGIN_SIZE = 6 };
 enum link_kind { LINK_RAFT = 1, LINK_RPC = 2, LINK_ASK = 3, LINK_JOIN = 4, LINK_FILES = 5 };
 
 struct transport_options {
@@ -57,6 +61,7 @@ struct transport_options {
     struct slice secret;
     const uint8_t *ticket; /* only to dial LINK_JOIN; `secret` is then the token's key */
     void *owner;
+    uint64_t (*origin)(void *owner); /* ORIGIN_SIZE bytes; 0 or NULL: unknown */
     /* May this node have such a link to us? */
     bool (*may_link)(void *owner, enum link_kind kind, uint64_t id);
     /* A member has opened a link. `self` is its name=host:port. Takes the link. */
