@@ -1,8 +1,8 @@
-# Three Live Tea nodes on Kubernetes: docs/containers.md. Change the image, the host name in
+# Three Live Tea nodes on Kubernetes: docs/kubernetes.md. Change the image, the host name in
 # LIVETEA_HTTP_PUBLIC_URL and in the Ingress, and the size of the volumes. Make the secret once:
 #
 #     openssl rand -base64 32 | kubectl create secret generic livetea --from-file=secret=/dev/stdin
-#     kubectl apply -f deploy/kubernetes.yaml
+#     kubectl apply -f deploy/kubernetes.yaml -f deploy/kubernetes-backup.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -74,7 +74,7 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
-        # Otherwise each start opens the data directory to the group, and the node refuses that.
+        # Otherwise each start opens every file on the volume to the group.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints: # each node on a machine of its own, if there are enough
@@ -89,15 +89,20 @@ spec:
             - { name: LIVETEA_NODE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - name: LIVETEA_CLUSTER_ADVERTISE
               value: $(LIVETEA_NODE_NAME).livetea-nodes:7000
+            # These three found the cluster, but only if all are present and empty.
             - name: LIVETEA_CLUSTER_PEERS
               value: >-
                 livetea-0=livetea-0.livetea-nodes:7000,
                 livetea-1=livetea-1.livetea-nodes:7000,
                 livetea-2=livetea-2.livetea-nodes:7000
+            # Further pods, and empty ones after a restore, ask the same three to let them in.
+            - { name: LIVETEA_CLUSTER_JOIN, value: $(LIVETEA_CLUSTER_PEERS) }
             - { name: LIVETEA_CLUSTER_LISTEN, value: "0.0.0.0:7000" }
+            - { name: LIVETEA_ACCOUNTS_REQUIRED, value: "true" }
+            - { name: LIVETEA_HTTP_LISTEN, value: ":4000" }
             - { name: LIVETEA_HTTP_PUBLIC_URL, value: "https://tea.example" }
             - { name: LIVETEA_HTTP_BEHIND_PROXY, value: "true" }
-            # For administrators and Prometheus. The Service for browsers does not lead there.
+            # For commands, backups and Prometheus. The Service for browsers does not lead there.
             - { name: LIVETEA_HTTP_ADMIN_LISTEN, value: ":4100" }
             - { name: LIVETEA_NODE, value: "http://127.0.0.1:4100" }
           ports:
@@ -131,7 +136,7 @@ spec:
       volumes:
         - name: secret
           secret: { secretName: livetea, defaultMode: 0440 }
-  volumeClaimTemplates:
+  volumeClaimTemplates: # Kubernetes refuses any later change here
     - metadata:
         name: data
       spec:

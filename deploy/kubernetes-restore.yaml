@@ -1,0 +1,54 @@
+# Restores the newest backup into a new volume for the pod livetea-0. Change the image and the size
+# of the volume, and follow docs/kubernetes.md. Afterwards, delete only the Job: `kubectl delete -f`
+# with this file deletes the restored data, too.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-livetea-0 # the StatefulSet finds the claim by this name
+  labels: { app: livetea }
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: 10Gi } }
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: livetea-restore
+  labels: { app: livetea-restore }
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels: { app: livetea-restore }
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: restore
+          image: registry.example/livetea:0.4.0
+          args: [restore, /var/backups/livetea] # or one file, such as /var/backups/livetea/Mon.bak
+          env:
+            - { name: LIVETEA_NODE_NAME, value: livetea-0 }
+          resources:
+            requests: { cpu: 100m, memory: 256Mi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/livetea }
+            - { name: backups, mountPath: /var/backups, readOnly: true }
+      volumes:
+        - name: data
+          persistentVolumeClaim: { claimName: data-livetea-0 }
+        - name: backups
+          persistentVolumeClaim: { claimName: livetea-backups }
