@@ -40,6 +40,18 @@ struct round {
     char in_place[PATH_MAX]; /* the node's folder of files; empty: the files are copied */
 };
 
+/* Returns the command's environment, followed by one or two variables. `out` holds the list. */
+static char *const *environment_with(struct buf *out, const struct cli *cli, const char *first,
+                                     const char *second)
+{
+    const char *const more[] = {first, second, NULL};
+    for (char *const *each = cli->environment; *each != NULL; each++)
+        buf_append(out, (const void *)each, sizeof *each);
+    buf_append(out, (const void *)more, sizeof more);
+    const void *list = out->at;
+    return (char *const *)list;
+}
+
 static int make_backup(struct round *round)
 {
     static char words[][16] = {"--quiet",    "--force",    "--files",      "--prune",
@@ -67,16 +79,19 @@ static int run_command(struct round *round)
 {
     const struct cli *cli = round->cli;
     /* With sh, `tar | ssh` would succeed although tar has failed. */
-    char shell[] = "bash", options[] = "-ceo", pipefail[] = "pipefail";
+    char shell[] = "bash", options[] = "-ceo", pipefail[] = "pipefail", files[PATH_MAX + 16];
     char *const argv[] = {shell, options, pipefail, round->config.backup.command, NULL};
     pid_t pid;
     int status;
     posix_spawn_file_actions_t actions;
-    setenv("BACKUP_FILES", round->in_place, 1);
-    setenv("BACKUP_PRUNE", round->is_daily && !round->has_jumped ? "yes" : "no", 1);
+    LOCAL_BUF(list, SIZE_MAX / 2);
+    snprintf(files, sizeof files, "BACKUP_FILES=%s", round->in_place);
+    const char *prune =
+        round->is_daily && !round->has_jumped ? "BACKUP_PRUNE=yes" : "BACKUP_PRUNE=no";
+    char *const *environment = environment_with(&list, cli, files, prune);
     posix_spawn_file_actions_init(&actions);
     int error = posix_spawn_file_actions_addchdir_np(&actions, round->config.backup.dir);
-    if (error == 0) error = posix_spawnp(&pid, shell, &actions, NULL, argv, environ);
+    if (error == 0) error = posix_spawnp(&pid, shell, &actions, NULL, argv, environment);
     posix_spawn_file_actions_destroy(&actions);
     if (error != 0 || waitpid(pid, &status, 0) != pid)
         return fail(cli, "backup.command cannot be run: %s", strerror(error != 0 ? error : errno));
@@ -115,7 +130,7 @@ static uint32_t back_up(struct round *round, bool is_scheduled)
     if (make_backup(round) != 0) return CHECK_BIT(CHECK_BACKUP);
     if (round->config.backup.command[0] != '\0' && run_command(round) != 0)
         return CHECK_BIT(CHECK_COPY);
-    /* It gets the time of the start, or a round that passes midnight would count for the new day. */
+    /* A round that passes midnight must count for the day of its start. */
     if (file_replace(round->stamp, slice_of("")) == 0)
         (void)utime(round->stamp, &(struct utimbuf){now, now});
     return 0;
@@ -129,8 +144,10 @@ static void load_settings(struct round *round)
     char files[CONFIG_FILES_DIR_SIZE];
     LOCAL_BUF(errors, SETUP_FILE_MAX);
     LOCAL_BUF(warnings, SETUP_FILE_MAX);
-    setenv("STATE_DIRECTORY", SETUP_DATA_DIR, 0); /* systemd names it only to the node */
-    (void)config_load(config, &(struct config_input){.environment = environ}, &errors, &warnings);
+    LOCAL_BUF(list, SIZE_MAX / 2);
+    const char *state = "STATE_DIRECTORY=" SETUP_DATA_DIR; /* systemd names it only to the node */
+    struct config_input input = {.environment = environment_with(&list, round->cli, state, NULL)};
+    (void)config_load(config, &input, &errors, &warnings);
     bool is_in_place = config->backup.files == BACKUP_FILES_IN_PLACE;
     if (is_in_place && config->backup.command[0] == '\0')
         buf_add(&errors, slice_of("backup.files = in_place needs a backup.command\n"));
