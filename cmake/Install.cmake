@@ -65,7 +65,8 @@ install(SCRIPT cmake/InstalledLinks.cmake)
 install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog.Debian.gz
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/Caddyfile deploy/grafana-dashboard.json deploy/haproxy.cfg deploy/nginx.conf
-    deploy/prometheus-rules.yml deploy/prometheus.yml DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
+    deploy/prometheus-rules.yml deploy/prometheus.yml deploy/traefik.yml
+    DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(PROGRAMS deploy/examples/room.py deploy/examples/room.sh
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 
