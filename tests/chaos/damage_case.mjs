@@ -105,7 +105,7 @@ class Trial {
     this.files.set(files[0].url, bytes);
     await this.cli(one, 'config', 'set', 'ui.title', title);
     await this.sayMany(keepLog);
-    if (row.name.startsWith('check-')) this.runChecks();
+    if (/^check-|^backup-every/.test(row.name)) this.runChecks();
     if (['last-backup', 'backup-files'].includes(row.name)) {
       await this.cli(victim, 'backup', path.join(cluster.dir, title));
       await until('the backup is noted', () => fs.existsSync(path.join(victim.dataDir, row.name)));
@@ -184,7 +184,7 @@ class Trial {
       );
       await this.supervise('it has everything', () => this.hasEverything());
       await this.supervise('the cluster is well', () => {
-        if (row.name.startsWith('check-')) this.runChecks();
+        if (/^check-|^backup-every/.test(row.name)) this.runChecks();
         return this.isWell();
       });
       if ((await cluster.leader()) === victim) await transferTo(cluster, this.others[0]);
