@@ -79,10 +79,10 @@ void node_digests_heard(const struct node *node, struct neighbour *from)
 uint64_t node_origin(void *owner)
 {
     struct node *node = owner;
-    struct digest first;
+    struct event first; /* from the store, because the chat's digest may be a placeholder's */
     /* An old image of a single server must still learn that it has members (node_rollback.h). */
     if (!node->raft_is_open || node->raft.configuration.n < 2) return 0;
-    if (node->origin == 0 && fsm_digest(&node->fsm, 1, &first) == 0)
-        node->origin = little_load(&first, ORIGIN_SIZE);
+    if (node->origin == 0 && node_event_at(node, 1, &first) == 0)
+        node->origin = little_load(&first.digest, ORIGIN_SIZE);
     return node->origin;
 }
