@@ -89,12 +89,12 @@ static void add_lobby(struct task *task)
 /* A link for the log has a secret that follows from the cluster's. So every leader can tell it from
  * the links that commands have printed, which must keep working. Sets the link's digest. */
 static void derive_secret(uint8_t secret[CREDENTIAL_SECRET_SIZE], struct credential *link,
-                          const struct token_keys *keys)
+                          struct slice key)
 {
     uint8_t code[SHA256_SIZE];
     LOCAL_BUF(label, 64);
     buf_printf(&label, "logged link %lld", (long long)link->ends_ms);
-    crypto_hmac(code, keys->secrets[0], (struct slice[]){buf_slice(&label)}, 1);
+    crypto_hmac(code, key, (struct slice[]){buf_slice(&label)}, 1);
     memcpy(secret, code, CREDENTIAL_SECRET_SIZE);
     crypto_sha256(link->digest, (struct slice[]){slice_make(secret, CREDENTIAL_SECRET_SIZE)}, 1);
 }
@@ -109,8 +109,11 @@ bool is_logged_link(const struct credential *link, const struct token_keys *keys
     uint8_t secret[CREDENTIAL_SECRET_SIZE];
     struct credential derived = *link;
     if (!is_admin_link(link)) return false;
-    derive_secret(secret, &derived, keys);
-    return memcmp(derived.digest, link->digest, SHA256_SIZE) == 0;
+    for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
+        derive_secret(secret, &derived, keys->secrets[i]);
+        if (memcmp(derived.digest, link->digest, SHA256_SIZE) == 0) return true;
+    }
+    return false;
 }
 
 /* Revokes the actor's links for administrators that may lie in logs: with "replace", all. */
@@ -139,7 +142,7 @@ static void plan_enable(struct task *task)
     if (is_for_log || params_flag(&task->params, "replace")) plan_end_links(task);
     if (task->steps_count == TASK_STEPS_MAX) return; /* the caller repeats it, to revoke the rest */
     struct credential *link = add_invitation(task, ROLE_ADMIN, 1, INVITATION_DEFAULT_S);
-    if (is_for_log) derive_secret(task->secret, link, task->tables.keys);
+    if (is_for_log) derive_secret(task->secret, link, task->tables.keys->secrets[0]);
 }
 
 /* ---- people ---- */

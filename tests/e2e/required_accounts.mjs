@@ -114,6 +114,17 @@ test(
   },
 );
 
+test('a logged link also ends while the secret is being changed', limit, async t => {
+  const cluster = await prepare(t);
+  const node = cluster.nodes[0].start();
+  const first = await loggedLink(node);
+  await node.stop();
+  const secrets = [await outputOf(run(['gen-secret'])), fs.readFileSync(cluster.secretFile)];
+  fs.writeFileSync(cluster.secretFile, secrets.join('\n'));
+  assert.ok(await works(node, await loggedLink(node.start(), 1)));
+  assert.ok(!(await works(node, first)));
+});
+
 test('accounts can be enabled twice at once, and "replace" leaves one link', limit, async t => {
   const cluster = await prepare(t, { env: {}, options: ['--chat-rate', '0'] });
   await cluster.nodes[0].start().ready();
