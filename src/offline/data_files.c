@@ -352,7 +352,9 @@ int data_files_finish(struct data_files *files, struct fresh_dir *dir, int rv,
     struct event_store *store = NULL;
     if (rv == 0) rv = fresh_dir_store(dir, &store, errmsg);
     if (rv == 0) rv = data_files_check(files, store, errmsg);
-    if (rv == 0 && files->lacking > files->gone && !files->may_lack) {
+    /* If most files are gone, the folder is probably another chat's, or an unfinished copy. */
+    uint64_t excused = files->gone <= files->count ? files->gone : 0;
+    if (rv == 0 && files->lacking > excused && !files->may_lack) {
         rv = errmsg_fail(errmsg, ERR_DATA,
                          "%" PRIu64 " of %" PRIu64
                          " files cannot be used. Name the folder that has them "

@@ -99,6 +99,19 @@ static int run_command(struct round *round)
     return status == 0 ? 0 : fail(cli, "backup.command exited with %d", WEXITSTATUS(status));
 }
 
+/* A command from before backup.files was set would succeed, although it copies no uploads. */
+static int copy_away(struct round *round)
+{
+    char receipt[PATH_MAX];
+    snprintf(receipt, sizeof receipt, "%s/files-copied", round->config.backup.dir);
+    (void)unlink(receipt);
+    int code = run_command(round);
+    if (unlink(receipt) == 0 || code != 0 || round->in_place[0] == '\0') return code;
+    return fail(round->cli, "with backup.files = in_place, backup.command must also copy "
+                            "$BACKUP_FILES, and then run `touch files-copied`. "
+                            "`livetea-restic round` does both");
+}
+
 /* Does today's backup have all events? */
 static bool is_current(const struct round *round)
 {
@@ -128,7 +141,7 @@ static uint32_t back_up(struct round *round, bool is_scheduled)
         return (uint32_t)cli_report(round->cli, "nightly-backup", 0, "skipped: nothing is new");
     (void)unlink(round->stamp);
     if (make_backup(round) != 0) return CHECK_BIT(CHECK_BACKUP);
-    if (round->config.backup.command[0] != '\0' && run_command(round) != 0)
+    if (round->config.backup.command[0] != '\0' && copy_away(round) != 0)
         return CHECK_BIT(CHECK_COPY);
     /* A round that passes midnight must count for the day of its start. */
     if (file_replace(round->stamp, slice_of("")) == 0)

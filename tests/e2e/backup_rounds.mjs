@@ -11,7 +11,10 @@ import { PIECE, sendFiles } from '../lib/files.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
-const inPlace = { LIVETEA_BACKUP_FILES: 'in_place', LIVETEA_BACKUP_COMMAND: 'ls "$BACKUP_FILES"' };
+const inPlace = {
+  LIVETEA_BACKUP_FILES: 'in_place',
+  LIVETEA_BACKUP_COMMAND: 'ls "$BACKUP_FILES" && touch files-copied',
+};
 const nightly = ['nightly-backup'];
 
 const todays = server => filesBelow(server.backups).find(file => /\/\w{3}\.bak$/.test(file));
@@ -105,6 +108,36 @@ test('files in place: older backups keep their copies until they are gone', limi
 
   await server.run(0, nightly);
   assert.match(await restore(0, server.backups), /Checked 3 files/);
+});
+
+test('files in place: a command that copies only the backups has failed', limit, async t => {
+  const server = await BackupServer.start(t);
+  const round = (code, command) =>
+    server.run(code, nightly, { ...inPlace, LIVETEA_BACKUP_COMMAND: command });
+  await sendFiles(server.node, 'lobby', { plan: 'the plan' });
+  await round(1, 'touch files-copied; false');
+  assert.match(await round(1, 'cp -r . ../away'), /must also copy \$BACKUP_FILES/);
+  await reports(server, 'copy_failed', 1);
+});
+
+test('files in place: the folder of another chat restores nothing', limit, async t => {
+  const server = await BackupServer.start(t);
+  const { node } = server;
+  await sendFiles(node, 'lobby', { one: 'one', two: 'two' });
+  await server.run(0, nightly, inPlace);
+  await node.stop();
+  fs.rmSync(node.dataDir, { recursive: true });
+  await sendFiles(await node.start().ready(), 'lobby', { other: 'other' });
+  const restore = [
+    'restore',
+    server.backups,
+    '--files',
+    server.files,
+    '--data-dir',
+    server.at('b'),
+  ];
+  assert.match(await server.run(3, restore), /2 of 2 files cannot be used/);
+  await server.run(0, [...restore, '--without-files']);
 });
 
 test('--every waits for its node, retries, and stops its command at SIGTERM', limit, async t => {
