@@ -241,9 +241,8 @@ static int fill(struct import *import, const struct data_options *options)
                    " was the last",
                    import->name, number);
     }
-    fprintf(cli->out, "Imported %s event%s into %s, digest %.*s.\n",
-            progress_grouped(count, number), number == 1 ? "" : "s", options->data_dir,
-            (int)text.len, text.at);
+    fprintf(cli->out, "Imported %s events into %s, digest %.*s.\n", progress_grouped(count, number),
+            options->data_dir, (int)text.len, text.at);
     data_files_tell(&import->files);
     if (bots > 0) {
         fprintf(cli->out,

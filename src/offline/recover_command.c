@@ -324,8 +324,7 @@ static int recover_dir(struct recover *recover, bool yes)
     if (code != CLI_DONE) return code;
     rv = make_alone(recover, aside);
     if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);
-    fprintf(cli->out, "Recovered %s event%s", progress_grouped(count, recover->chat.number),
-            recover->chat.number == 1 ? "" : "s");
+    fprintf(cli->out, "Recovered %s events", progress_grouped(count, recover->chat.number));
     fprintf(cli->out, ", %s of them from the raft log", progress_grouped(count, recover->taken));
     fprintf(cli->out, aside[0] == '\0' ? ".%s\n" : "; the log is kept in %s.\n", aside);
     data_files_tell(&recover->files);

@@ -211,8 +211,8 @@ static void look_at_history(struct verify *verify)
     }
     LOCAL_BUF(digest, 64);
     buf_add_hex(&digest, verify->meta.digest.bytes, sizeof verify->meta.digest.bytes);
-    tell(verify, "history", "%s event%s, digest %.*s", progress_grouped(count, verify->meta.number),
-         verify->meta.number == 1 ? "" : "s", (int)digest.len, digest.at);
+    tell(verify, "history", "%s events, digest %.*s", progress_grouped(count, verify->meta.number),
+         (int)digest.len, digest.at);
 }
 
 /* Leftovers do not count as damage: the node must start to erase them. */

@@ -151,8 +151,7 @@ static void the_rest_of_a_truncated_export_can_be_imported(void **state)
     struct trial *trial = *state;
     struct slice whole = buf_slice(&trial->text);
     size_t first = slice_find(whole, '\n') + 1;
-    assert_imported(trial, slice_first(whole, first), "--incomplete", "Imported 1 event into",
-                    NULL);
+    assert_imported(trial, slice_first(whole, first), "--incomplete", "Imported 1 events", NULL);
     assert_imported(trial, slice_first(whole, whole.len - 9), "--incomplete", "Imported 2 events",
                     NULL);
     assert_int_equal(import(trial, slice_first(whole, first - 9), "--incomplete"), DATA_NOT_USABLE);
