@@ -1,4 +1,4 @@
-/* Checks of what surrounds a node: its HTTPS, its nightly backup and its provider.
+/* Checks of what surrounds a node: its HTTPS, its nightly backup, and how people sign in.
  *
  * Each node sends the set of its failed checks in its status heartbeats. Any of them makes the
  * cluster's health "degraded". Root's services make the checks that a node cannot make, and leave
@@ -33,7 +33,9 @@
     X(CHECK_BACKUP_OLD, "backup_old", "The scheduled backup is overdue on",              \
       "see systemctl status livetea-backup.timer there, or the backup container's log")  \
     X(CHECK_FIREWALL, "firewall", "Port 443 of another machine cannot be reached from",  \
-      "journalctl -u livetea-caddy there names the machine")
+      "journalctl -u livetea-caddy there names the machine")                             \
+    X(CHECK_CLOSED, "closed", "The chat has no accounts, so it is closed on",            \
+      "run 'livetea accounts enable', or remove accounts.required")
 
 #define CHECK_ENUM(constant, name, before, after) constant,
 enum check { CHECK_TABLE(CHECK_ENUM) CHECKS };

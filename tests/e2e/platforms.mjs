@@ -192,3 +192,17 @@ test("members ignore their cluster's token, and refuse another host name", limit
   await stopTwo();
   assert.match(run('serve', { ...two, HOST: 'copy' }, 3), /belongs to node two/);
 });
+
+test('status reports a chat that accounts.required keeps closed', limit, async t => {
+  const { run, serve } = await platform(t);
+  const stop = await serve();
+  run('send lobby hello --as kari');
+  await stop();
+  await serve({ LIVETEA_ACCOUNTS_REQUIRED: 'true' });
+  const isReported = () => run('status | cat').includes('is closed on');
+  await until('it is reported', isReported, 10_000, 200);
+  assert.match(run('status', {}, 1), /closed on one: run 'livetea accounts enable'/);
+  run('accounts enable');
+  await until('the report has ended', () => !isReported(), 10_000, 200);
+  run('status');
+});
