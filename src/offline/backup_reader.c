@@ -24,6 +24,8 @@ int backup_read_head(struct backup_reader *backup)
     int rv = read_bytes(backup, bytes, BACKUP_HEAD_FIXED, &got);
     if (rv != 0) return rv;
     size_t len = backup_head_size(slice_make(bytes, got), &why);
+    if (got > 0 && bytes[0] == '{')
+        errmsg_set(&why, "no backup of Live Tea. If it is an export, use 'livetea import'");
     if (len == 0) goto fail;
     rv = read_bytes(backup, bytes + got, len - got, &more);
     if (rv != 0) return rv;

@@ -125,7 +125,7 @@ describe('histories in files', () => {
     const middle = whole.length >> 1;
     cases.push(
       ['a newer version', changed(8, 9), /version 9, made by a newer Live Tea/],
-      ['another file', Buffer.from(lines(events)), /no backup of Live Tea/],
+      ['another file', Buffer.from(lines(events)), /no backup of Live Tea.*livetea import/],
       ['a bit in its head', changed(40, whole[40] ^ 1), /head is damaged/],
       ['a bit in the middle', changed(middle, whole[middle] ^ 1), /is damaged after event \d+/],
       ['cut in the middle', whole.subarray(0, middle), /is damaged after event \d+: it is cut off/],
