@@ -14,9 +14,11 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/little_endian.h"
 #include "base/mem.h"
 #include "base/platform.h"
 #include "chat/account.h"
+#include "chat/event.h"
 #include "cli/history.h"
 #include "cluster/health/checks.h"
 #include "setup/setup.h"
@@ -40,14 +42,13 @@ struct round {
     char in_place[PATH_MAX]; /* the node's folder of files; empty: the files are copied */
 };
 
-/* Returns the command's environment, followed by one or two variables. `out` holds the list. */
-static char *const *environment_with(struct buf *out, const struct cli *cli, const char *first,
-                                     const char *second)
+/* Returns the command's environment, followed by `more`. `out` holds the list. */
+static char *const *environment_with(struct buf *out, const struct cli *cli,
+                                     const char *const *more, size_t size)
 {
-    const char *const more[] = {first, second, NULL};
     for (char *const *each = cli->environment; *each != NULL; each++)
         buf_append(out, (const void *)each, sizeof *each);
-    buf_append(out, (const void *)more, sizeof more);
+    buf_append(out, (const void *)more, size);
     const void *list = out->at;
     return (char *const *)list;
 }
@@ -75,6 +76,25 @@ static int make_backup(struct round *round)
     return code;
 }
 
+/* Names a backup's chat by the digest of its first event. A restore changes the cluster's id. */
+static void add_chat(struct buf *out, const char *path)
+{
+    static char bytes[BACKUP_HEAD_MAX + 4 + EVENT_BYTES_MAX];
+    struct event first;
+    FILE *file = fopen(path, "rbe");
+    if (file == NULL) return;
+    struct slice start = slice_make(bytes, fread(bytes, 1, sizeof bytes, file));
+    fclose(file);
+    size_t head_size = backup_head_size(start, NULL);
+    if (start.len < head_size + 4) return;
+    uint32_t len = little_load_u32(bytes + head_size);
+    struct slice event = slice_first(slice_skip(start, head_size + 4), len);
+    if (len == BACKUP_END || len == BACKUP_MARKER)
+        buf_add(out, slice_of("new"));
+    else if (event_decode(&first, event, NULL) == 0 && !first.is_unreadable)
+        buf_add_hex(out, first.digest.bytes, sizeof first.digest.bytes);
+}
+
 static int run_command(struct round *round)
 {
     const struct cli *cli = round->cli;
@@ -88,7 +108,12 @@ static int run_command(struct round *round)
     snprintf(files, sizeof files, "BACKUP_FILES=%s", round->in_place);
     const char *prune =
         round->is_daily && !round->has_jumped ? "BACKUP_PRUNE=yes" : "BACKUP_PRUNE=no";
-    char *const *environment = environment_with(&list, cli, files, prune);
+    LOCAL_BUF(chat, 64);
+    buf_add(&chat, slice_of("BACKUP_CHAT="));
+    add_chat(&chat, round->file);
+    buf_add_char(&chat, '\0');
+    const char *const more[] = {files, prune, chat.at, NULL};
+    char *const *environment = environment_with(&list, cli, more, sizeof more);
     posix_spawn_file_actions_init(&actions);
     int error = posix_spawn_file_actions_addchdir_np(&actions, round->config.backup.dir);
     if (error == 0) error = posix_spawnp(&pid, shell, &actions, NULL, argv, environment);
@@ -158,8 +183,10 @@ static void load_settings(struct round *round)
     LOCAL_BUF(errors, SETUP_FILE_MAX);
     LOCAL_BUF(warnings, SETUP_FILE_MAX);
     LOCAL_BUF(list, SIZE_MAX / 2);
-    const char *state = "STATE_DIRECTORY=" SETUP_DATA_DIR; /* systemd names it only to the node */
-    struct config_input input = {.environment = environment_with(&list, round->cli, state, NULL)};
+    /* systemd names it only to the node. */
+    const char *const more[] = {"STATE_DIRECTORY=" SETUP_DATA_DIR, NULL};
+    struct config_input input = {.environment =
+                                     environment_with(&list, round->cli, more, sizeof more)};
     (void)config_load(config, &input, &errors, &warnings);
     bool is_in_place = config->backup.files == BACKUP_FILES_IN_PLACE;
     if (is_in_place && config->backup.command[0] == '\0')

@@ -86,6 +86,16 @@ test('everything up to the last round comes back after a fire', limit, async t =
 
   const events = await node.events();
   await node.kill();
+
+  // Before anybody restores, the node starts without its data, and its new chat gets backups.
+  fs.rmSync(node.dataDir, { recursive: true });
+  await node.start().ready();
+  await assert.rejects(type('livetea nightly-backup'), /copies of another chat/);
+  await node.say('lobby', 'Where is everything?');
+  await assert.rejects(type('livetea nightly-backup'), /copies of another chat/);
+  await node.kill();
+
+  const settings = fs.readFileSync(server.at('etc/livetea.conf'));
   for (const dir of [node.dataDir, server.backups, server.at('etc'), server.at('root/.cache')])
     fs.rmSync(dir, { recursive: true });
   await follow('Restore with files in place');
@@ -93,6 +103,10 @@ test('everything up to the last round comes back after a fire', limit, async t =
   assert.deepEqual(await node.events(), events);
   for (const { name, url } of files)
     assert.deepEqual((await download(node, url)).bytes, bytesOf(name));
+
+  fs.mkdirSync(server.at('etc'));
+  fs.writeFileSync(server.at('etc/livetea.conf'), settings);
+  await timed('the restored chat may use the store', 'systemctl start livetea-backup');
 });
 
 function scratch(t) {
