@@ -12,6 +12,7 @@ grep -q systemd.unit=try.service /proc/cmdline || {
 # shellcheck source=/dev/null
 for part in typing people stories; do . "/srv/scripts/$part.sh"; done
 
+export BUILDX_GIT_INFO=false # or each build warns that the guest has no git
 queue=~/queue # the functions that have yet to run, one on each line
 failures=~/failures
 
@@ -41,7 +42,7 @@ show_containers() {
     local name
     docker ps -a --format '{{.Names}}: {{.Status}}'
     for name in $(docker ps -a --format '{{.Names}}'); do
-        docker logs --tail 12 "$name" 2>&1 | sed "s/^/$name: /"
+        docker logs --tail 8 "$name" 2>&1 | sed "s/^/$name: /"
     done
 }
 

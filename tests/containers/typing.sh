@@ -21,7 +21,7 @@ check_out() { # old|new
 
 begin_with() { # old|new
     empty_docker
-    rm -rf ~/livetea ~/tea-backups ~/people
+    rm -rf ~/livetea ~/tea-backups ~/before-upgrade ~/people
     mkdir ~/people
     check_out "$1"
 }
