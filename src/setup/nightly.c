@@ -21,6 +21,7 @@
 #include "chat/event.h"
 #include "cli/history.h"
 #include "cluster/health/checks.h"
+#include "setup/schedule.h"
 #include "setup/setup.h"
 #include "store/trusted_date.h"
 
@@ -208,7 +209,7 @@ static int lock_folder(const struct cli *cli, const char *dir)
     return fd;
 }
 
-int nightly_round(const struct args *args, bool is_scheduled)
+static int run_round(const struct args *args, bool is_scheduled)
 {
     const struct cli *cli = args->cli;
     struct round *round = mem_new(sizeof *round);
@@ -242,7 +243,7 @@ int nightly_round(const struct args *args, bool is_scheduled)
 
 static int run_nightly(const struct args *args)
 {
-    return args_has(args, "every") ? schedule_repeat(args) : nightly_round(args, false);
+    return args_has(args, "every") ? schedule_repeat(args, run_round) : run_round(args, false);
 }
 
 static const struct option_spec nightly_options[] = {

@@ -1,4 +1,5 @@
-/* Starts rounds of backups: by systemd's timer, or in a loop that may be a container's PID 1. */
+#include "setup/schedule.h"
+
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -6,7 +7,6 @@
 
 #include "base/clock.h"
 #include "chat/account.h"
-#include "setup/nightly.h"
 #include "setup/setup.h"
 
 #define TIMER_DIR  "/etc/systemd/system/livetea-backup.timer.d"
@@ -31,7 +31,8 @@ bool schedule_set_timer(const struct cli *cli, uint32_t every_ms)
 }
 
 /* A round has its own process group, so that one signal reaches all of backup.command. */
-static pid_t start_round(const struct args *args, const sigset_t *signals, bool is_scheduled)
+static pid_t start_round(const struct args *args, schedule_round_fn *run, const sigset_t *signals,
+                         bool is_scheduled)
 {
     pid_t pid = fork();
     if (pid >= 0) (void)setpgid(pid, pid);
@@ -41,7 +42,7 @@ static pid_t start_round(const struct args *args, const sigset_t *signals, bool 
     sigprocmask(SIG_UNBLOCK, signals, NULL);
     for (int i = 0; i < READY_WAIT_S && cli_call(args->cli, &status_command, 1, argv) != 0; i++)
         sleep(1);
-    _exit(nightly_round(args, is_scheduled));
+    _exit(run(args, is_scheduled));
 }
 
 /* At SIGINT, every version of restic removes its lock. */
@@ -55,7 +56,7 @@ static void stop_round(pid_t group)
     kill(-group, SIGKILL);
 }
 
-int schedule_repeat(const struct args *args)
+int schedule_repeat(const struct args *args, schedule_round_fn *run)
 {
     uint64_t every_ms = args_number(args, "every", 0), retry_ms = RETRY_MS, due_ms = 0;
     pid_t round = 0;
@@ -74,7 +75,7 @@ int schedule_repeat(const struct args *args)
                 retry_ms = status == 0 ? RETRY_MS : 2 * retry_ms;
         }
         if (round <= 0 && clock_ms() >= due_ms) {
-            round = start_round(args, &signals, due_ms != 0);
+            round = start_round(args, run, &signals, due_ms != 0);
             due_ms = clock_ms() + (round < 0 ? RETRY_MS : every_ms);
         }
     } while (sigtimedwait(&signals, NULL, &(struct timespec){.tv_sec = 1}) < 0);
