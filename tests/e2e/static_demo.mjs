@@ -57,6 +57,14 @@ else if (apart(import.meta.url)) describe('the demo without our libraries', () =
     assert.equal(code, 1);
   });
 
+  test('without apt, the tests and the package name a way that works', limit, async () => {
+    for (const command of ['scripts/test', 'scripts/package']) {
+      const { code, out } = await run(command);
+      assert.match(out, /Run this in a Debian container, or .* scripts\/package --static/);
+      assert.equal(code, 69);
+    }
+  });
+
   // No container engine runs here. This one shows the command an empty folder, in which
   // scripts/package only copies the finished file. That is not /livetea, where this clone may be.
   test('with podman, it sends the source to a Debian container', limit, async () => {
