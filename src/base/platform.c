@@ -7,9 +7,21 @@
 #include <string.h>
 #include <unistd.h>
 
+static bool has_systemd(void)
+{
+    return access("/run/systemd/system", F_OK) == 0;
+}
+
 bool platform_has_service(void)
 {
-    return access("/run/systemd/system", F_OK) == 0 && access("/var/lib/livetea", F_OK) == 0;
+    return has_systemd() && access("/var/lib/livetea", F_OK) == 0;
+}
+
+/* Is it on a container's volume? Elsewhere, `chown -R` could hit /var/lib or a home directory. */
+static bool is_on_volume(const struct stat *about)
+{
+    struct stat root;
+    return !has_systemd() && stat("/", &root) == 0 && root.st_dev != about->st_dev;
 }
 
 const char *platform_explain(struct errmsg *out, const char *path)
@@ -21,12 +33,14 @@ const char *platform_explain(struct errmsg *out, const char *path)
     while (strlen(at) > 1 && stat(at, &about) != 0) /* never advise to chown "/" or "." */
         at = dirname(at);
     errmsg_set(out, "%s%s", strerror(error), error == EROFS ? ". Use a writable volume" : "");
-    if (error == EACCES && about.st_uid != geteuid()) {
-        errmsg_set(out,
-                   "%s. %s belongs to user %u, and this is user %u. If it is meant only for this "
-                   "user, run as root: chown -R %u:%u %s",
-                   strerror(error), at, about.st_uid, geteuid(), geteuid(), getegid(), at);
+    if (error != EACCES || about.st_uid == geteuid()) return out->text;
+    struct errmsg advice = {"Choose a path that this user may access"};
+    if (is_on_volume(&about)) {
+        errmsg_set(&advice, "If it is meant only for this user, run as root: chown -R %u:%u %s",
+                   geteuid(), getegid(), at);
     }
+    errmsg_set(out, "%s. %s belongs to user %u, and this is user %u. %s", strerror(error), at,
+               about.st_uid, geteuid(), advice.text);
     return out->text;
 }
 

@@ -1,5 +1,5 @@
-/* What differs between a server, a container and a node that was started by hand, so that messages
- * give advice that works in each. Any thread. Blocks. */
+/* Advice for error messages that depends on the platform: a server with systemd, a container, or
+ * a node that was started by hand. Any thread. Blocks. */
 #pragma once
 #include <stdbool.h>
 #include <sys/stat.h>
@@ -9,8 +9,8 @@
 /* Has systemd run a node on this machine? Only then may advice name systemctl or journalctl. */
 bool platform_has_service(void);
 
-/* Like strerror(errno) after `path` could not be used. Adds advice if the cause is its owner, a
- * folder's above it, or a read-only file system. Returns out->text. */
+/* Like strerror(errno) after `path` could not be used. Adds advice if the cause is the owner of
+ * the path or of a parent, or a read-only file system. Returns out->text. */
 const char *platform_explain(struct errmsg *out, const char *path);
 
 /* Says how to close a file or directory to others, but not to this user. Returns out->text. */

@@ -1,6 +1,6 @@
 // Scheduled backups: skipped rounds, files in place, a container's loop, and the newest backup.
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -180,13 +180,4 @@ test("a folder means its newest backup, unless that is a new chat's", limit, asy
     await server.run(1, ['restore', backups, ...trial]),
   );
   assert.match(await server.run(0, ['restore', file, ...trial]), /Checked 1 file/);
-});
-
-test("another user's backup is refused with the chown", { skip: process.getuid() !== 0 }, t => {
-  const dir = fs.mkdtempSync('/tmp/livetea-owner-');
-  t.after(() => fs.rmSync(dir, { recursive: true }));
-  fs.chownSync(dir, 10001, 10001);
-  const args = ['--bounding-set=-all', program, 'restore', dir, '--data-dir', `${dir}/data`];
-  const { stderr } = spawnSync('setpriv', args, { encoding: 'utf8' });
-  assert.match(stderr, /belongs to user 10001.*chown -R 0:0/);
 });

@@ -206,3 +206,23 @@ test('status reports a chat that accounts.required keeps closed', limit, async t
   await until('the report has ended', () => !isReported(), 10_000, 200);
   run('status');
 });
+
+test("the advice to chown is only for a container's volume", limit, async t => {
+  const { root, run } = await platform(t);
+  const refusal = path => run(`restore ${path}/chat.bak`, {}, 1);
+  const namesOnlyTheOwner = said => {
+    assert.match(said, /belongs to user 0, and this is user 54321/);
+    assert.doesNotMatch(said, /chown/);
+  };
+  root('mkdir -m 700 /mnt/volume/copy');
+  assert.match(refusal('/mnt/volume/copy'), /chown -R 54321:54321 \/mnt\/volume\/copy/);
+  root('install -d -m 700 -o 10001 /mnt/volume/theirs');
+  const withoutCapabilities = 'setpriv --bounding-set=-all /mnt/livetea restore /mnt/volume/theirs';
+  assert.match(root(withoutCapabilities, {}, 1), /belongs to user 10001.*chown -R 0:0/);
+  // On a read-only root, the error would not be about the owner.
+  root('mount -o remount,bind,rw /');
+  namesOnlyTheOwner(run('check-config', { LIVETEA_NODE_DATA_DIR: '/etc/no-such-chat' }, 2));
+  // A server may have /var or /home on another disk.
+  root('mkdir -p /run/systemd/system');
+  namesOnlyTheOwner(refusal('/mnt/volume/copy'));
+});
