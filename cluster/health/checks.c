@@ -23,7 +23,7 @@ enum {
 #define CHECK_NAME(constant, name, before, after) name,
 const char *const check_names[CHECKS] = {CHECK_TABLE(CHECK_NAME)};
 
-bool checks_load(const char *data_dir, const char *file, uint32_t *failed, uint64_t *age_ms)
+bool checks_load(const char *data_dir, const char *file, uint32_t *value, uint64_t *age_ms)
 {
     char path[PATH_MAX];
     struct stat info;
@@ -33,21 +33,21 @@ bool checks_load(const char *data_dir, const char *file, uint32_t *failed, uint6
     if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode) || file_load(path, &text, NULL) != 0 ||
         !slice_to_u64(buf_slice(&text), &number))
         return false;
-    *failed = (uint32_t)number;
+    *value = (uint32_t)number;
     /* A time in the future must not hide that the service has stopped. */
     *age_ms = (uint64_t)llabs(clock_wall_ms() / 1000 - info.st_mtime) * 1000;
     return true;
 }
 
-bool checks_save(const char *data_dir, const char *file, uint32_t failed)
+bool checks_save(const char *data_dir, const char *file, uint32_t value)
 {
     char path[PATH_MAX], text[TEXT_SIZE];
     uint32_t before;
     uint64_t age_ms;
     if (!data_dir_is_used(data_dir, NULL)) return true; /* a new node needs it empty */
     snprintf(path, sizeof path, "%s/%s", data_dir, file);
-    snprintf(text, sizeof text, "%" PRIu32, failed);
-    if (checks_load(data_dir, file, &before, &age_ms) && before == failed)
+    snprintf(text, sizeof text, "%" PRIu32, value);
+    if (checks_load(data_dir, file, &before, &age_ms) && before == value)
         return utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) == 0;
     return file_replace(path, slice_from(text)) == 0;
 }

@@ -48,10 +48,12 @@ extern const char *const check_names[CHECKS];
 #define CHECK_BACKUP_FILE "check-backup"
 #define CHECK_EVERY_FILE  "backup-every" /* the milliseconds between two rounds of backups */
 
+/* Each of these files holds one number. In the first two, its bits are the failed checks. */
+
 /* Replaces the file, or only renews its time. Does nothing in a directory without a chat's data.
  * Returns false, with errno, if it cannot. */
-bool checks_save(const char *data_dir, const char *file, uint32_t failed);
+bool checks_save(const char *data_dir, const char *file, uint32_t value);
 /* Returns false if there is no such file. */
-bool checks_load(const char *data_dir, const char *file, uint32_t *failed, uint64_t *age_ms);
+bool checks_load(const char *data_dir, const char *file, uint32_t *value, uint64_t *age_ms);
 /* Returns the failed checks of both services. Blocks. */
 uint32_t checks_of_services(const char *data_dir, uint64_t uptime_ms);
