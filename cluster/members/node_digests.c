@@ -79,7 +79,7 @@ void node_digests_heard(const struct node *node, struct neighbour *from)
 uint64_t node_origin(void *owner)
 {
     struct node *node = owner;
-    struct event first; /* from the store, because the chat's digest may be a placeholder's */
+    struct event first; /* from the store: the chat lacks the digest of an unreadable event */
     /* An old image of a single server must still learn that it has members (node_rollback.h). */
     if (!node->raft_is_open || node->raft.configuration.n < 2) return 0;
     if (node->origin == 0 && node_event_at(node, 1, &first) == 0)

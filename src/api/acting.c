@@ -65,8 +65,7 @@ const char *acting_needs_tls(const struct request_context *ctx, const struct htt
     log_warn("passwords are refused through a proxy", "hint=\"%s\"",
              "if the proxy is yours and has HTTPS, set http.behind_proxy");
     return "This server cannot tell whether your connection to its proxy is encrypted. If the "
-           "proxy "
-           "has HTTPS, an administrator must turn on the setting http.behind_proxy.";
+           "proxy has HTTPS, an administrator must turn on the setting http.behind_proxy.";
 }
 
 struct task *acting_new(const struct request_context *ctx, const struct http_request *request)
