@@ -1,7 +1,7 @@
 // A message box: the room's, or that of the open thread. It keeps drafts, replies and edits.
 import { Ask } from "./ask.js";
 import { Chosen } from "./chosen.js";
-import { commandIn, commandWarning } from "./commands.js";
+import { commandIn, commandWarning, features } from "./commands.js";
 import { Format } from "./format.js";
 import { isLost } from "./keys.js";
 import { Lines } from "./lines.js";
@@ -293,12 +293,19 @@ export class Box {
     this.submit();
   }
 
-  /** Sends the text, once what was pasted has its marks. Asks first if it is a command. */
+  /** Sends the text, once what was pasted has its marks. A command opens its feature, or asks
+   * before it is sent. */
   async submit() {
     const { place } = this;
     if (this.paste.pending) await this.paste.pending;
     const { text } = this, command = !this.isEditing && place === this.place && commandIn(text);
     if (command) {
+      const { key } = this, open = features[command.toLowerCase()];
+      const done = () => {
+        if (this.store.getItem(key) === text) this.store.removeItem(key);
+        this.write();
+      };
+      if (open && open({ rest: text.trim().slice(command.length).trim(), box: this, done }) !== false) return;
       const answer = await Ask.show({ title: "Send this as a message?", quote: text,
         text: commandWarning(command), yes: "Send" });
       if (answer === null || text !== this.text) return;

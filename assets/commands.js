@@ -1,4 +1,18 @@
-// Recognizes Slack's commands. This chat has none, so everybody in the room would read them.
+// Recognizes Slack's commands. A few of them open a feature. The others get a warning, because
+// everybody in the room would read them.
+/** @import { Box } from "./box.js" */
+
+/**
+ * @typedef {object} TypedCommand
+ * @property {string} rest      the text after the command
+ * @property {Box} box          where it was typed
+ * @property {() => void} done  empties that draft; until then, the typed text is kept
+ */
+
+/** The functions that open features, by command in lower case, such as "/call". A function returns
+ * false if its feature is not available here, and the warning appears instead.
+ * @type {Record<string, (typed: TypedCommand) => unknown>} */
+export const features = {};
 
 const COMMANDS = new RegExp("^\\s*/(active|apps|archive|away|call|collapse|dm|dnd|expand|feed|" +
   "feedback|giphy|help|huddle|invite|join|kick|leave|me|msg|mute|open|part|poll|prefs|remind|" +
