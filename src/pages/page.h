@@ -44,7 +44,8 @@ struct reader { /* live->reader: survives a change of rooms */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */
     struct recent_positions recent;
-    uint64_t title_count; /* unread messages at the last rendering; my_rooms.c sets it */
+    uint64_t title_count;   /* unread messages at the last rendering; my_rooms.c sets it */
+    uint64_t title_for_you; /* the part of title_count that has a badge, such as mentions */
 };
 
 enum {                              /* the kinds of handle_info, beside those in live/view.h */
