@@ -1,5 +1,6 @@
 // Makes pictures of all pages and overlays for reviews of their design: on a desktop and a phone,
 // light and dark. Prints what axe-core finds serious in them. This is not a test.
+// The reader has 40 rooms and 15 conversations.
 //
 //     node tests/e2e/pictures.mjs OUTDIR [PATTERN]    only the pictures whose names match
 import fs from 'node:fs';
@@ -16,11 +17,12 @@ if (!out) {
 }
 fs.mkdirSync(out, { recursive: true });
 
-const desk = { viewport: { width: 1440, height: 900 } };
+const desk = { viewport: { width: 1366, height: 768 } };
 const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const browser = await Browser.start();
 let made = 0, faults = 0;
 
+const wants = (...names) => names.some(name => new RegExp(pattern).test(name));
 const isPhone = tab => tab.page.viewportSize().width === phone.viewport.width;
 const shows = selector => tab => tab.page.locator(selector).first().waitFor();
 
@@ -41,7 +43,7 @@ async function shoot(tab, name) {
 
 /* Opens `url` in each tab. Then takes the steps, and the pictures. */
 async function pictures(tabs, name, url, ...steps) {
-  if (!new RegExp(pattern).test(name)) return;
+  if (!wants(name)) return;
   await Promise.all(tabs.map(async tab => {
     try {
       await tab.page.goto(url);
@@ -147,8 +149,9 @@ async function outages(tabs, { cluster, node, thread }) {
 }
 
 const strangers = [await newTab(browser, desk), await newTab(browser, phone)];
-await firstVisit(strangers);
-const company = await startCompany();
+if (wants('open-home', 'open-room', 'open-empty-room')) await firstVisit(strangers);
+const needsCluster = wants('cluster', 'lost-room', 'lost-thread', 'degraded-cluster', 'no-majority-room', 'no-majority-thread', 'no-majority-cluster');
+const company = await startCompany({ nodes: needsCluster ? 3 : 1, isCrowded: true });
 try {
   const tabs = [await company.signIn(browser, 'kari', desk), await company.signIn(browser, 'kari', phone)];
   await pictures(strangers, 'sign-in', `${company.node.url}/-/sign-in`);
@@ -156,7 +159,7 @@ try {
   await pages(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);
-  await outages(tabs, company);
+  if (needsCluster) await outages(tabs, company);
 } finally {
   await browser.stop().catch(report);
   await company.cluster.down();

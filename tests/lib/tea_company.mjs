@@ -14,6 +14,8 @@ const people = { kari: 'Kari Moe', maja: 'Maja Lind', ola: 'Ola Berg', mei: 'Mei
 const joined = 'launch announcements design ops random shop support tasting'.split(' ');
 const others = `accounting backend books cycling events frontend garden hiring incidents legal lunch marketing music office packaging
   photos research sales security suppliers-japan-and-taiwan travel`.split(/\s+/);
+const further = `blends customer-acme customer-globex newsletter quality returns shipping teaware warehouse wholesale
+  workshops`.split(/\s+/);
 
 /* With libfaketime the history begins yesterday. */
 const fakeTime = fs.readdirSync('/usr/lib').map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`).find(file => fs.existsSync(file));
@@ -119,10 +121,27 @@ async function share(company) {
   await send('tariq', 'design', 'And what they cost:', { 'Offer for 500 gift boxes, with and without printing (final).pdf': Buffer.alloc(184_000), 'prices.csv': 'tin,2.40' });
 }
 
+/* Gives Kari 40 rooms and 15 conversations. Most of the new ones have nothing unread. */
+async function crowd(company) {
+  const say = company.say.bind(company), colleagues = Object.keys(people).slice(1);
+  await Promise.all(further.map(name => company.ask('maja', 'POST /api/rooms', { name })));
+  await Promise.all([...others.filter(room => room !== 'garden'), ...further].map(async room => {
+    await say('maja', room, 'The notes of this week are in the usual place.');
+    await company.ask('kari', `PUT /api/rooms/${room}/members/kari`);
+  }));
+  const pairs = colleagues.flatMap((first, at) => colleagues.slice(at + 1).map(second => [first, second]));
+  for (const [who, ...rest] of [...colleagues.filter(login => login !== 'mei').map(login => [login]), ...pairs]) {
+    const { room } = await company.ask(who, 'POST /api/direct', { with: ['kari', ...rest] });
+    await say(who === 'tariq' ? who : 'kari', room, 'Shall we go through the numbers on Thursday?');
+  }
+  for (const room of ['customer-acme', 'lunch', 'travel']) await say('maja', room, 'There is news: see the notes.');
+  for (const room of ['backend', 'wholesale']) await say('maja', room, '@kari could you have a look today?');
+}
+
 /* Kari is the administrator, and has read nothing yet. The result has the rooms `board` (private)
  * and `direct`, and the number of a `thread` in the room launch. */
-export async function startCompany() {
-  const cluster = await startTeam({ nodes: 3, env: yesterday }), company = new Company(cluster);
+export async function startCompany({ nodes = 3, isCrowded = false } = {}) {
+  const cluster = await startTeam({ nodes, env: yesterday }), company = new Company(cluster);
   await until('the cluster has threads', async () => (await company.node.status()).cluster.format >= 3);
   await found(company);
   await talkYesterday(company);
@@ -130,6 +149,7 @@ export async function startCompany() {
   cluster.env = {};
   for (const node of cluster.nodes) node.start();
   await cluster.ready();
+  if (isCrowded) await crowd(company);
   await talkToday(company);
   await share(company);
   return company;
