@@ -126,8 +126,8 @@ async function crowd(company) {
   const say = company.say.bind(company), colleagues = Object.keys(people).slice(1);
   await Promise.all(further.map(name => company.ask('maja', 'POST /api/rooms', { name })));
   await Promise.all([...others.filter(room => room !== 'garden'), ...further].map(async room => {
-    await say('maja', room, 'The notes of this week are in the usual place.');
     await company.ask('kari', `PUT /api/rooms/${room}/members/kari`);
+    await say('kari', room, 'The notes of this week are in the usual place.');
   }));
   const pairs = colleagues.flatMap((first, at) => colleagues.slice(at + 1).map(second => [first, second]));
   for (const [who, ...rest] of [...colleagues.filter(login => login !== 'mei').map(login => [login]), ...pairs]) {
