@@ -2131,7 +2131,8 @@ components:
             message_pinned, picture_set, notifications_set, push_key_made, push_subscribed,
             push_ended, thread_followed, team_named, status_set, sign_in_rule_set, factor_set,
             factor_ended, code_used, provider_allowed, provider_refused, settings_shared,
-            slack_user_set, contact_set, slack_channel_set, time_set_back]
+            slack_user_set, contact_set, slack_channel_set, time_set_back,
+            pause_set, quiet_days_set]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}

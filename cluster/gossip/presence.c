@@ -546,10 +546,10 @@ struct shared *presence_online(struct presence *presence)
 {
     if (presence->online != NULL) return shared_ref(presence->online);
     size_t count = 0;
-    presence->online = shared_new(HASH_COUNT(presence->persons) * sizeof(struct sender_id));
-    struct sender_id *ids = (void *)presence->online->bytes;
+    presence->online = shared_new(HASH_COUNT(presence->persons) * sizeof(struct online_person));
+    struct online_person *all = (void *)presence->online->bytes;
     for (const struct person *person = presence->persons; person != NULL; person = person->hh.next)
-        ids[count++] = person->sender_id;
-    qsort(ids, count, sizeof *ids, id_compare);
+        all[count++] = (struct online_person){person->sender_id, .is_away = false};
+    qsort(all, count, sizeof *all, id_compare);
     return shared_ref(presence->online);
 }

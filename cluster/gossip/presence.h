@@ -21,6 +21,11 @@ struct present { /* a person in a room, however many pages they have open */
     bool is_typing;
 };
 
+struct online_person {
+    struct sender_id sender_id; /* first, for id_compare */
+    bool is_away;               /* none of their pages was active in the last five minutes */
+};
+
 struct presence *presence_new(void);
 void presence_free(struct presence *presence);
 
@@ -54,10 +59,10 @@ uint64_t presence_version(const struct presence *presence);
 size_t presence_list(const struct presence *presence, struct slice room, struct present *out,
                      size_t max);
 size_t presence_count(const struct presence *presence, struct slice room);
-/* Writes the people with an active page on any node, at most presence_total. Returns how many. */
+/* Writes the people who are active in any room, at most presence_total. Returns how many. */
 size_t presence_list_active(const struct presence *presence, struct sender_id *out);
 /* Counts the people on all nodes, each of them once. */
 size_t presence_total(const struct presence *presence);
-/* Returns a reference to the sorted sender ids of those people, and of those who have left in the
- * last five seconds. It is the same object for as long as they are the same. */
+/* Returns a reference to a struct online_person for each of those people, and for those who have
+ * left in the last five seconds, sorted by id. It is the same object until one of them changes. */
 struct shared *presence_online(struct presence *presence);

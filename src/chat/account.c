@@ -19,6 +19,17 @@ struct slice account_status(const struct account *account, int64_t now_ms)
     return slice_from(has_ended || !account->is_active ? "" : account->status);
 }
 
+bool account_is_paused(const struct account *account, int64_t now_ms)
+{
+    return account->is_active && account->paused_until_ms > now_ms;
+}
+
+bool account_is_quiet(const struct account *account, const struct zones *zones, int64_t now_ms)
+{
+    return account_is_paused(account, now_ms) ||
+           notify_is_quiet(&account->choices, account->quiet_days, zones, now_ms);
+}
+
 const struct credential *account_credential(const struct account *account, uint64_t number)
 {
     for (size_t i = 0; account != NULL && i < account->credentials_count; i++)

@@ -163,6 +163,10 @@ struct account {
     enum sign_in_rule rule;        /* only the operator */
     uint64_t rule_number;          /* of the sign_in_rule_set, or 0 */
 
+    uint64_t pause_number, quiet_days_number; /* of the events that set the next two; 0 = none */
+    int64_t paused_until_ms;                  /* nothing notifies before this time */
+    uint32_t quiet_days;                      /* see notify_is_quiet */
+
     /* Add new members above this line. Each must be named by a declaration in kinds.c. */
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;
@@ -208,6 +212,10 @@ static inline bool account_has_password(const struct account *account)
 struct slice account_name(const struct account *account);
 /* Empty once it has expired, and while the account is deactivated. */
 struct slice account_status(const struct account *account, int64_t now_ms);
+/* Has the person paused their notifications? False while the account is deactivated. */
+bool account_is_paused(const struct account *account, int64_t now_ms);
+/* Must nothing notify the person, because of a pause, quiet hours or a quiet day? */
+bool account_is_quiet(const struct account *account, const struct zones *zones, int64_t now_ms);
 /* These return NULL if there is no such credential. */
 const struct credential *account_credential(const struct account *account, uint64_t number);
 const struct credential *account_first(const struct account *account, enum credential_kind kind);
@@ -233,7 +241,8 @@ struct account_body { /* which members are set depends on the kind */
     uint64_t number;    /* of an invitation, a proof, a credential or a subscription */
     struct sender_id inviter;
     int64_t created_ms;
-    int64_t ends_ms; /* of a status */
+    int64_t ends_ms; /* of a status or a pause */
+    uint32_t days;   /* of the week, as bits */
     uint64_t step;   /* of a one-time code */
     enum sign_in_rule rule;
     struct credential credential;

@@ -259,6 +259,11 @@ static const struct body name_body = {
 static const struct body status_body = {
     FIELDS({TIME(ends_ms), KEPT_NUMBER(status_ends_ms)}, {KEPT_LINE(text, status)}),
     NEWEST(status_number), .may_be_empty = true};
+static const struct body pause_body = {
+    FIELDS({TIME(ends_ms), KEPT_NUMBER(paused_until_ms)}), NEWEST(pause_number)};
+static const struct body quiet_days_body = {
+    FIELDS({NUMBER(days, (1u << WEEK_DAYS) - 1), KEPT_NUMBER(quiet_days)}),
+    NEWEST(quiet_days_number)};
 static const struct body contact_body = {
     FIELDS({KEPT_LINE(email, email), .is_valid = email_is_valid, .may_be_empty = true},
            {KEPT_LINE(text, full_name), .may_be_empty = true}),

@@ -211,7 +211,11 @@ enum kind_audit {
     X(EVENT_SLACK_CHANNEL_SET, "slack_channel_set", 4, SUBJECT_ROOM, BY_OPERATOR, slack_id_body,   \
       KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                                             \
     X(EVENT_TIME_SET_BACK, "time_set_back", FORMAT_SET_BACK, SUBJECT_CHAT, BY_OPERATOR, time_body, \
-      0, LOGS_ALWAYS, "set the time back after a wrong date")
+      0, LOGS_ALWAYS, "set the time back after a wrong date")                                      \
+    X(EVENT_PAUSE_SET, "pause_set", 5, SUBJECT_ACCOUNT, BY_OWNER, pause_body, KIND_ERASABLE,       \
+      LOGS_NEVER, "")                                                                              \
+    X(EVENT_QUIET_DAYS_SET, "quiet_days_set", 5, SUBJECT_ACCOUNT, BY_OWNER, quiet_days_body,       \
+      KIND_ERASABLE, LOGS_NEVER, "")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

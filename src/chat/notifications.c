@@ -1,5 +1,9 @@
 #include "chat/notifications.h"
 
+enum { THURSDAY = 3 }; /* the weekday of 1 January 1970 */
+
+const char *const day_names[WEEK_DAYS] = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
+
 /* Is it 1 to `max` ASCII characters that can be seen? */
 static bool is_word(struct slice text, size_t max)
 {
@@ -57,13 +61,14 @@ void subscription_add(struct buf *out, const struct subscription *subscription)
     buf_add(out, subscription->endpoint);
 }
 
-bool notify_is_quiet(const struct notify_choices *choices, const struct zones *zones,
+bool notify_is_quiet(const struct notify_choices *choices, uint32_t days, const struct zones *zones,
                      int64_t wall_ms)
 {
     struct zone zone;
     unsigned from = choices->quiet_from, until = choices->quiet_until;
-    if (from == until) return false;
+    if (from == until && days == 0) return false;
     if (!zones_find(zones, slice_from(choices->zone), &zone)) zone = (struct zone){.rules = NULL};
-    unsigned now = (unsigned)(zone_wall_ms(zone, wall_ms) / 60000 % DAY_MINUTES);
-    return from < until ? now >= from && now < until : now >= from || now < until;
+    uint64_t minutes = (uint64_t)zone_wall_ms(zone, wall_ms) / 60000, now = minutes % DAY_MINUTES;
+    if ((days & 1u << (minutes / DAY_MINUTES + THURSDAY) % WEEK_DAYS) != 0) return true;
+    return from <= until ? now >= from && now < until : now >= from || now < until;
 }

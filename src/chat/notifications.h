@@ -13,7 +13,9 @@
 #include "base/limits.h"
 #include "base/zones.h"
 
-enum { DAY_MINUTES = 24 * 60 };
+enum { DAY_MINUTES = 24 * 60, WEEK_DAYS = 7 };
+
+extern const char *const day_names[WEEK_DAYS]; /* "mon" to "sun" */
 
 struct notify_choices {               /* all zero: the defaults */
     uint16_t quiet_from, quiet_until; /* equal: there are no quiet hours */
@@ -33,8 +35,9 @@ bool subscription_read(struct subscription *subscription, struct slice text);
 void notify_choices_add(struct buf *out, const struct notify_choices *choices);
 void subscription_add(struct buf *out, const struct subscription *subscription);
 
-/* Is this time within the quiet hours? They include their start, and may span midnight. */
-bool notify_is_quiet(const struct notify_choices *choices, const struct zones *zones,
+/* Is this time within the quiet hours? They include their start, and may span midnight. A quiet day
+ * adds all hours of its date. `days` has a bit for each of day_names, and bit 0 is Monday. */
+bool notify_is_quiet(const struct notify_choices *choices, uint32_t days, const struct zones *zones,
                      int64_t wall_ms);
 
 /* The text of a notification for somebody who hides texts. */

@@ -26,6 +26,14 @@ struct recent_positions { /* read markers that the thread's view may not have ye
     } all[READER_RECENT];
 };
 
+enum person_state { PERSON_OFFLINE, PERSON_AWAY, PERSON_ONLINE };
+enum person_place { PERSON_IN_HEAD, PERSON_ON_CARD, PERSON_PLACES };
+
+struct shown_person { /* as last rendered; zeros = nobody */
+    struct sender_id id;
+    enum person_state state;
+};
+
 struct reader { /* live->reader: survives a change of rooms */
     /* ---- from the join ---- */
     uint64_t seen; /* number of the newest message that the page has shown; 0 = none */
@@ -40,6 +48,8 @@ struct reader { /* live->reader: survives a change of rooms */
     bool behind;         /* the page was opened before this node had applied event `seen` */
     bool is_panel_stale; /* `thread` or the pins have changed; PAGE_LISTS follows */
     uint64_t thread;     /* the page shows this thread, or 0; the page sets it */
+    /* ---- for person.c ---- */
+    struct shown_person shown[PERSON_PLACES];
     /* ---- for unread.c ---- */
     bool looks;
     bool keeps_unread; /* has marked the open room as unread */
@@ -133,7 +143,9 @@ struct page_host {
     void (*typing)(void *owner, struct live *live);
     /* Somebody begins or ends to use the page, so pushes can wait. May be NULL. */
     void (*active)(void *owner, struct live *live, bool is_active);
-    bool (*is_online)(void *owner, const struct sender_id *id); /* may be NULL */
+    enum person_state (*state_of)(void *owner, const struct sender_id *id); /* may be NULL */
+    /* The page gets PAGE_LISTS at this wall time or earlier. May be NULL. */
+    void (*refresh_at)(void *owner, const struct live *live, int64_t at_ms);
 
     /* ---- read markers: see page_read, page_mark and page_read_up_to ---- */
     void (*read)(void *owner, struct live *live, uint64_t position);

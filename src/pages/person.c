@@ -13,7 +13,7 @@ enum { TEXT_MAX = 1024 };
 bool person_is_online(const struct live_host *host, const struct sender_id *id)
 {
     const struct page_host *own = page_host(host);
-    return own->is_online != NULL && own->is_online(own->owner, id);
+    return own->state_of != NULL && own->state_of(own->owner, id) == PERSON_ONLINE;
 }
 
 void person_add_face(struct buf *out, const struct live_host *host, const struct account *account)

@@ -217,7 +217,7 @@ static size_t online_there(struct pair *pair, uint64_t now_ms)
 {
     presence_expire(pair->there, now_ms);
     struct shared *online = presence_online(pair->there);
-    size_t count = online->len / sizeof ann;
+    size_t count = online->len / sizeof(struct online_person);
     shared_unref(online);
     return count;
 }

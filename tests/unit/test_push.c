@@ -155,7 +155,7 @@ static bool is_quiet(const struct zones *zones, const char *text, int64_t day, i
 {
     struct notify_choices choices;
     assert_true(notify_choices_read(&choices, slice_from(text)));
-    return notify_is_quiet(&choices, zones,
+    return notify_is_quiet(&choices, 0, zones,
                            day * DAY_IN_MS + (hour * 60 + minute) * INT64_C(60000));
 }
 

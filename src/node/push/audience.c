@@ -239,7 +239,7 @@ static bool is_wanted(const struct recipient *recipient, const struct push *push
     struct room_key room = room_key_of_id(&push->room);
     int64_t now_ms = clock_wall_ms();
     if ((flags & MEMBERSHIP_SILENCED) != 0 || now_ms - event->at_ms > PUSH_AGE_MAX_MS ||
-        notify_is_quiet(&account->choices, recipient->audience->zones, now_ms))
+        account_is_quiet(account, recipient->audience->zones, now_ms))
         return false;
     if (push->is_mention) {
         struct search_for search = {.message = event};

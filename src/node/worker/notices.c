@@ -23,7 +23,7 @@ static bool is_unwanted(const struct live *live, const struct account *account,
     if (account == NULL || card == NULL) return false;
     const struct membership *membership = account_membership(account, &card->id);
     return (membership != NULL && (membership->flags & MEMBERSHIP_SILENCED) != 0) ||
-           notify_is_quiet(&account->choices, live->host->zones, live_wall_ms(live));
+           account_is_quiet(account, live->host->zones, live_wall_ms(live));
 }
 
 static void add_text(struct buf *out, const struct live *live, const struct notice *notice)

@@ -8,6 +8,7 @@
 #include "base/crypto.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
+#include "cluster/gossip/presence.h"
 #include "node/worker/notices.h"
 #include "node/worker/page_frames.h"
 #include "node/worker/page_markers.h"
@@ -397,11 +398,14 @@ static void host_active(void *owner, struct live *live, bool is_active)
     tell_presence(viewer, is_active ? PRESENCE_ACTIVE : PRESENCE_IDLE);
 }
 
-static bool host_is_online(void *owner, const struct sender_id *id)
+static enum person_state host_state_of(void *owner, const struct sender_id *id)
 {
     const struct report *report = ((const struct web_thread *)owner)->report;
-    return report != NULL && bsearch(id, report->online->bytes, report->online->len / sizeof *id,
-                                     sizeof *id, id_compare) != NULL;
+    if (report == NULL) return PERSON_OFFLINE;
+    const struct online_person *found = bsearch(
+        id, report->online->bytes, report->online->len / sizeof *found, sizeof *found, id_compare);
+    if (found == NULL) return PERSON_OFFLINE;
+    return found->is_away ? PERSON_AWAY : PERSON_ONLINE;
 }
 
 static void host_mark(void *owner, const struct live *live, const struct room_key *room,
@@ -540,7 +544,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .release = sessions_release,
                                        .typing = host_typing,
                                        .active = host_active,
-                                       .is_online = host_is_online,
+                                       .state_of = host_state_of,
                                        .read = host_read,
                                        .summary = host_summary,
                                        .mark = host_mark,
