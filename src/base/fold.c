@@ -248,6 +248,18 @@ void text_fold_bare(struct buf *out, struct slice text)
     add_folded(out, text, FOLD_BARE);
 }
 
+void text_fold_typed(struct buf *out, struct slice text)
+{
+    /* Each of these letters takes two bytes, like its spelling. */
+    static const char *const letters[][2] = {{"æ", "ae"}, {"œ", "oe"}, {"þ", "th"}};
+    size_t start = out->len;
+    text_fold_bare(out, text);
+    for (size_t at = start; at + 1 < out->len; at++) {
+        for (size_t i = 0; i < sizeof letters / sizeof *letters; i++)
+            if (memcmp(out->at + at, letters[i][0], 2) == 0) memcpy(out->at + at, letters[i][1], 2);
+    }
+}
+
 size_t text_fold_unit(struct slice text)
 {
     struct slice rest = text;

@@ -86,6 +86,8 @@ static inline bool text_is_inside_word(uint32_t before)
 void text_fold(struct buf *out, struct slice text);
 /* The same without marks on letters: "Café" becomes "cafe". */
 void text_fold_bare(struct buf *out, struct slice text);
+/* The same for finding a name in a list. It also spells out ligatures: "Kjær" becomes "kjaer". */
+void text_fold_typed(struct buf *out, struct slice text);
 /* The number of bytes in the first code point and the marks and invisible characters after it.
  * Folding a text unit by unit gives the same result as folding all of it. */
 size_t text_fold_unit(struct slice text);

@@ -182,6 +182,7 @@ static const char *set_filter(struct search *search, enum filter filter, struct 
 {
     if (filter == FILTER_IN) return set_room(search, value);
     if (filter != FILTER_FROM) return set_day(search, filter, value);
+    search->after_from = search->words_count;
     search->is_from_me = ascii_is(value, "me");
     search->from = keep_folded(search, slice_skip(value, names_sign(value)), false);
     return NULL;
@@ -247,6 +248,44 @@ static bool find_direct(const struct room_card **card, const struct catalog *cat
     return true;
 }
 
+static bool begins_a_word(struct slice name, struct slice wanted)
+{
+    for (; name.len > 0; slice_cut(&name, ' '))
+        if (slice_starts(name, wanted)) return true;
+    return false;
+}
+
+/* Does an account's name have these whole words, in this order? */
+static bool is_in_a_name(const struct accounts *accounts, struct slice words)
+{
+    LOCAL_BUF(wanted, SEARCH_FOLD_FACTOR * (size_t)SEARCH_BYTES_MAX);
+    LOCAL_BUF(name, SEARCH_FOLD_FACTOR * (size_t)NAME_MAX_BYTES);
+    text_fold_typed(&wanted, words);
+    buf_add_char(&wanted, ' ');
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        buf_reset(&name);
+        text_fold_typed(&name, account_name(accounts_at(accounts, i)));
+        buf_add_char(&name, ' ');
+        if (begins_a_word(buf_slice(&name), buf_slice(&wanted))) return true;
+    }
+    return false;
+}
+
+/* Moves "Nair" in "from:Priya Nair" from the words to the sender, if somebody has that name. */
+static void take_surnames(struct search *search, const struct accounts *accounts)
+{
+    struct search_word *next = search->words + search->after_from;
+    LOCAL_BUF(name, sizeof search->bytes + SEARCH_WORDS_MAX);
+    buf_add(&name, search->from.text);
+    while (search->after_from < search->words_count && !next->is_phrase) {
+        buf_printf(&name, " %.*s", (int)next->text.len, next->text.at);
+        if (!is_in_a_name(accounts, buf_slice(&name))) return;
+        search->from = keep_folded(search, buf_slice(&name), false);
+        search->words_count--;
+        memmove(next, next + 1, (search->words_count - search->after_from) * sizeof *next);
+    }
+}
+
 int search_set_reader(struct search *search, const struct sender_id *reader,
                       const struct accounts *accounts, const struct catalog *catalog,
                       struct errmsg *errmsg)
@@ -260,6 +299,7 @@ int search_set_reader(struct search *search, const struct sender_id *reader,
                            "After in:@, write a login, or a name that exactly one person has.");
     }
     if (card != NULL) search->room = card->key;
+    if (search->from.text.len > 0 && !search->is_from_me) take_surnames(search, accounts);
     search->accounts = accounts;
     search->me = *reader;
     return 0;
@@ -333,9 +373,11 @@ static bool is_by(struct author author, const struct search_word *from, struct b
     if (slice_equal(author.login, from->text)) return true;
     buf_reset(scratch);
     search_fold(scratch, from, author.name);
-    for (struct slice name = buf_slice(scratch); name.len > 0; slice_cut(&name, ' '))
-        if (slice_starts(name, from->text)) return true;
-    return false;
+    if (begins_a_word(buf_slice(scratch), from->text)) return true;
+    if (!from->is_bare || text_is_ascii(buf_slice(scratch))) return false;
+    buf_reset(scratch);
+    text_fold_typed(scratch, author.name);
+    return begins_a_word(buf_slice(scratch), from->text);
 }
 
 static void note_link(void *owner, const struct part *part)

@@ -3,7 +3,7 @@
  *   tea time          both words, in any order and as parts of words
  *   "tea time"        this phrase, also across line breaks and marks that format it
  *   from:Kari         by this sender: the beginning of a name, or of a word in it, or a login
- *   from:"Ola Nord"   the same for several words
+ *   from:"Ola Nord"   the same for several words; an account's name needs no quotes
  *   from:me           by the person who searches
  *   in:lobby          in this room
  *   in:@kari          in the direct conversation with this person: a login, or a unique name
@@ -39,6 +39,7 @@ struct search {
     struct search_word words[SEARCH_WORDS_MAX];
     size_t words_count;
     struct search_word from; /* its text may be empty, like the room */
+    size_t after_from;       /* index of the first word after from:, which may be a surname */
     bool is_from_me;
     bool needs_link, needs_file;
     bool may_lack_day;   /* a word begins with "before:" or "after:" */
@@ -54,8 +55,8 @@ struct search {
 /* Returns 0, or ERR_FORMAT with a sentence for the user. `search` must not be copied. */
 int search_parse(struct search *search, struct slice text, struct errmsg *errmsg);
 
-/* Sets who searches, and finds the room that they mean. The tables must outlive the search.
- * Fails like search_parse if in:@ names nobody. */
+/* Sets who searches, and finds the room and the sender that they mean. The tables must outlive the
+ * search. Fails like search_parse if in:@ names nobody. */
 int search_set_reader(struct search *search, const struct sender_id *reader,
                       const struct accounts *accounts, const struct catalog *catalog,
                       struct errmsg *errmsg);

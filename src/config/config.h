@@ -31,6 +31,7 @@ enum {
     CONFIG_FILE_PATH_MAX = 1000,
     CONFIG_LIST_MAX = 2040,
     CONFIG_TITLE_MAX = 120,
+    CONFIG_CALL_URL_MAX = 255,
     CONFIG_SECRET_MAX = 1023,
     CONFIG_HEADER_MAX = 64,
     CONFIG_CLUSTER_NAME_MAX = 40,
@@ -159,8 +160,9 @@ struct config {
     } log;
     struct {
         char title[CONFIG_TITLE_MAX + 1];
-        char timezone[ZONE_NAME_MAX]; /* "Europe/Oslo"; empty: timezone_offset */
-        int32_t timezone_offset;      /* minutes east of UTC */
+        char timezone[ZONE_NAME_MAX];           /* "Europe/Oslo"; empty: timezone_offset */
+        int32_t timezone_offset;                /* minutes east of UTC */
+        char call_url[CONFIG_CALL_URL_MAX + 1]; /* contains "{id}"; empty: no calls */
     } ui;
 
     char file[CONFIG_FILE_PATH_MAX + 1]; /* the file that was read; empty: none */

@@ -28,7 +28,7 @@ static void ranking_init(struct ranking *ranking, struct slice typed)
     ranking->count = 0;
     buf_init(&ranking->wanted, FOLDED_MAX);
     buf_init(&ranking->name, FOLDED_MAX);
-    text_fold_bare(&ranking->wanted, text_beginning(typed, ROOM_TITLE_MAX));
+    text_fold_typed(&ranking->wanted, text_beginning(typed, ROOM_TITLE_MAX));
 }
 
 static void ranking_close(struct ranking *ranking)
@@ -53,14 +53,10 @@ static bool begins(struct slice name, struct slice wanted)
     return true;
 }
 
-static enum rank rank_of(struct ranking *ranking, struct slice raw)
+static enum rank rank_folded(struct slice name, struct slice wanted)
 {
-    struct slice wanted = buf_slice(&ranking->wanted);
     enum rank rank = RANK_NONE;
     if (wanted.len == 0) return RANK_START;
-    buf_reset(&ranking->name);
-    text_fold_bare(&ranking->name, raw);
-    struct slice name = buf_slice(&ranking->name);
     for (size_t at = 0; at + wanted.len <= name.len; at++) {
         if (!begins(slice_skip(name, at), wanted)) continue;
         if (at == 0) return name.len == wanted.len ? RANK_WHOLE : RANK_START;
@@ -68,6 +64,19 @@ static enum rank rank_of(struct ranking *ranking, struct slice raw)
         rank = RANK_INSIDE;
     }
     return rank;
+}
+
+/* Words in another order get the lowest rank: "lee sam" finds Sam Lee. */
+static enum rank rank_of(struct ranking *ranking, struct slice raw)
+{
+    buf_reset(&ranking->name);
+    if (ranking->wanted.len > 0) text_fold_typed(&ranking->name, raw);
+    struct slice name = buf_slice(&ranking->name), wanted = buf_slice(&ranking->wanted);
+    enum rank rank = rank_folded(name, wanted);
+    if (rank != RANK_NONE) return rank;
+    while (wanted.len > 0)
+        if (rank_folded(name, slice_cut(&wanted, ' ')) < RANK_WORD) return RANK_NONE;
+    return RANK_INSIDE;
 }
 
 static bool is_better(const struct found *a, const struct found *b)
