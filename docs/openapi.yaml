@@ -155,8 +155,8 @@ paths:
             kinds, or 10,000 people chose this one (500 before data format 4). `too_many_edits`: it was edited 1,000 times.
             `too_many_pins`: the room has 50 pinned messages.
             `not_yet`: the cluster needs `livetea finish-upgrade` first. `archived`: the room is
-            read-only. For a room's settings also `room_exists`, `too_many_names`, `no_default` and
-            `direct_conversation`
+            read-only. For a room's settings also `room_exists`, `too_many_names`, `no_default`,
+            `no_group` and `direct_conversation`
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '410':
           description: '`removed`: the message was removed'
@@ -2028,6 +2028,16 @@ components:
         name: {type: string, description: A new public name or private title. The key stays}
         archived: {type: boolean, description: The room is read-only}
         default: {type: boolean, description: Newcomers join this public room. Only administrators set it}
+        announcement: &announcement
+          type: boolean
+          description: |
+            Only the room's managers and its bots can post, pin and describe. Others get 403
+            `announcement_only`, but can react, and reply in threads without `in_room`
+        group: &group
+          type: boolean
+          description: |
+            `@` and the name of this public room mention its members. A text with more than 20 such
+            groups, or whose groups add up to more than 800 members, gets 422 `too_many_mentions`
         starred: {type: boolean}
         muted: {type: boolean}
         hidden: {type: boolean, description: The room leaves the sidebar until its next message}
@@ -2132,7 +2142,8 @@ components:
             push_ended, thread_followed, team_named, status_set, sign_in_rule_set, factor_set,
             factor_ended, code_used, provider_allowed, provider_refused, settings_shared,
             slack_user_set, contact_set, slack_channel_set, time_set_back,
-            pause_set, quiet_days_set]
+            pause_set, quiet_days_set,
+            room_announcement_set, room_group_set]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2222,6 +2233,8 @@ components:
               direct: {type: boolean, description: It is a direct conversation}
               archived: {type: boolean}
               default: {type: boolean, description: Newcomers join it}
+              announcement: *announcement
+              group: *group
               member: {type: boolean, description: The caller is in it}
               starred: {type: boolean}
               muted: {type: boolean}

@@ -328,7 +328,8 @@ static void plan_change(struct task *task)
     /* An archived room takes no other change. */
     if (card->state.is_archived) add_switch(task, "archived", EVENT_ROOM_ARCHIVED, "yes", "no");
     if (params_has(&task->params, "name")) add_name(task, card);
-    add_switch(task, "default", EVENT_ROOM_DEFAULT_SET, "yes", "no");
+    for (const struct room_switch *one = room_switches; one->name != NULL; one++)
+        if (one->kind != EVENT_ROOM_ARCHIVED) add_switch(task, one->name, one->kind, "yes", "no");
     add_switch(task, "starred", EVENT_ROOM_MARKED, "+starred", "-starred");
     add_switch(task, "muted", EVENT_ROOM_MARKED, "+muted", "-muted");
     add_switch(task, "hidden", EVENT_ROOM_MARKED, "+hidden", "-hidden");
@@ -397,10 +398,10 @@ static void plan_add_successor(struct task *task)
     }
 }
 
+#define SWITCH_FIELD(member, name, ...) {name, .type = FIELD_FLAG},
 static const struct field change_fields[] = {
     {"name", .type = FIELD_TEXT},
-    {"archived", .type = FIELD_FLAG},
-    {"default", .type = FIELD_FLAG},
+    ROOM_SWITCH_TABLE(SWITCH_FIELD) /* the rest concerns only the sender */
     {"starred", .type = FIELD_FLAG},
     {"muted", .type = FIELD_FLAG},
     {"hidden", .type = FIELD_FLAG},

@@ -72,8 +72,8 @@ static void add_card(struct buf *out, const struct request_context *ctx,
     json_add_text(out, "name", card->name);
     json_add_bool(out, "private", room_is_private(card->key));
     json_add_bool(out, "direct", card_is_direct(card));
-    json_add_bool(out, "archived", card->state.is_archived);
-    json_add_bool(out, "default", card->state.is_default);
+    for (const struct room_switch *one = room_switches; one->name != NULL; one++)
+        json_add_bool(out, one->name, (room_state_switches(&card->state) & one->bit) != 0);
     json_add_bool(out, "member", membership != NULL);
     json_add_bool(out, "starred", (flags & MEMBERSHIP_STARRED) != 0);
     json_add_bool(out, "muted", (flags & MEMBERSHIP_MUTED) != 0);

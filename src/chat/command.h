@@ -86,7 +86,7 @@ static inline bool command_is_plain(const struct command *command)
 /* The first data format that has such a command, unless its room is private. */
 static inline uint32_t command_format(const struct command *command)
 {
-    if (command->mentions.len > 0) return FORMAT_MENTIONS;
+    if (command->mentions.len > 0) return mentions_format(command->mentions);
     if (command->thread != 0) return FORMAT_THREADS;
     return command->files.len > 0 ? FORMAT_FILES : event_kinds[command->kind].format;
 }

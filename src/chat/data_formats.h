@@ -35,6 +35,7 @@ enum {
     FORMAT_GUARDED_RULE = 5, /* every node checks that only the operator lowers the sign-in rule */
     FORMAT_TS = 5,           /* a message's ts does not depend on its number (ts.h) */
     FORMAT_SET_BACK = 5,     /* an event can set the time back after a wrong date */
+    FORMAT_GROUPS = 5,       /* a text can mention the members of a room */
 
     DATA_FORMAT_NEWEST = 5
 };

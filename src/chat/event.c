@@ -177,7 +177,9 @@ static void take_body(struct cursor *cursor, struct event *event, uint64_t versi
         event->files = take_files(cursor, take_key(cursor, "files"));
     if (version < FORMAT_MENTIONS || !has_key(cursor, "mentions")) return;
     event->mentions = take_list(cursor, take_key(cursor, "mentions"));
-    if (!mentions_are_lawful(event->mentions, event->kind, event->body)) fail(cursor, "mentions");
+    if (version < mentions_format(event->mentions) ||
+        !mentions_are_lawful(event->mentions, event->kind, event->body))
+        fail(cursor, "mentions");
 }
 
 static void take_times(struct cursor *cursor, struct event *event)

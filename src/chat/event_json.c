@@ -214,7 +214,8 @@ static bool take_mentions(const struct json *json, struct event *event, struct b
     if (list == NULL || !slice_to_bytes(hex, list, hex.len / 2)) return false;
     event->files.at = lists->at; /* it may have moved */
     event->mentions = slice_make(list, hex.len / 2);
-    return mentions_are_lawful(event->mentions, event->kind, event->body);
+    return event->version >= mentions_format(event->mentions) &&
+           mentions_are_lawful(event->mentions, event->kind, event->body);
 }
 
 const char *event_json_read(struct event *event, bool *has_more, const struct json *json,

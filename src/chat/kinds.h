@@ -12,8 +12,7 @@
  *   description_removed   DESCRIPTION_SHOWN (room.h), or empty   the room_described
  *   room_created          empty, or a direct conversation's IDS  0
  *   room_renamed          a public name, or a private title      0
- *   room_archived         "yes" or "no"                          0
- *   room_default_set      "yes" or "no": newcomers join it       0
+ *   a room's switches     "yes" or "no" (room.h)                 0
  *   slack_channel_set     the room's id in Slack; may be empty   0
  *   members_added         IDS                                    0
  *   member_removed        one id                                 0
@@ -215,7 +214,11 @@ enum kind_audit {
     X(EVENT_PAUSE_SET, "pause_set", 5, SUBJECT_ACCOUNT, BY_OWNER, pause_body, KIND_ERASABLE,       \
       LOGS_NEVER, "")                                                                              \
     X(EVENT_QUIET_DAYS_SET, "quiet_days_set", 5, SUBJECT_ACCOUNT, BY_OWNER, quiet_days_body,       \
-      KIND_ERASABLE, LOGS_NEVER, "")
+      KIND_ERASABLE, LOGS_NEVER, "")                                                               \
+    X(EVENT_ROOM_ANNOUNCEMENT_SET, "room_announcement_set", 5, SUBJECT_ROOM, BY_MANAGER,           \
+      yes_or_no_body, KIND_HARMLESS, LOGS_NEVER, "")                                               \
+    X(EVENT_ROOM_GROUP_SET, "room_group_set", FORMAT_GROUPS, SUBJECT_ROOM, BY_MANAGER,             \
+      yes_or_no_body, KIND_HARMLESS, LOGS_NEVER, "")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };

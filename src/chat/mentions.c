@@ -22,10 +22,17 @@ bool mentions_next(struct slice *rest, struct mention *mention)
     mention->len = (size_t)wire_get(&wire, 2);
     uint64_t kind = wire_get(&wire, 1);
     mention->ids = wire_take(&wire, ID * wire_get(&wire, 2));
-    if (wire.failed || kind > MENTION_HERE) return false;
+    if (wire.failed || kind > MENTION_GROUP) return false;
     mention->kind = (enum mention_kind)kind;
     *rest = wire.rest;
     return true;
+}
+
+uint32_t mentions_format(struct slice list)
+{
+    for (struct mention one; mentions_next(&list, &one);)
+        if (one.kind == MENTION_GROUP) return FORMAT_GROUPS;
+    return FORMAT_MENTIONS;
 }
 
 bool mentions_are_lawful(struct slice list, enum event_kind kind, struct slice text)
@@ -37,7 +44,7 @@ bool mentions_are_lawful(struct slice list, enum event_kind kind, struct slice t
         if (one.at <= end || one.len == 0 || one.at + one.len > text.len) return false;
         if (!text_valid(slice_make(text.at + one.at, one.len))) return false;
         if (one.kind == MENTION_PERSON) people++;
-        if (one.kind == MENTION_HERE && audiences++ == 0) continue;
+        if (one.kind == MENTION_GROUP || (one.kind == MENTION_HERE && audiences++ == 0)) continue;
         if (one.ids.len != (one.kind == MENTION_PERSON ? ID : 0)) return false;
     }
     return list.len == 0 && people <= MENTIONED_MAX;

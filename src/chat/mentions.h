@@ -15,6 +15,8 @@
 enum {
     MENTION_LIST_MAX = 65535, /* bytes */
     MENTION_HEAD = 7,         /* bytes before a mention's ids */
+    GROUPS_MAX = 20,          /* that one text mentions */
+    GROUPED_MAX = 800,        /* ids of all those groups */
     MENTIONED_MAX = 400       /* names of one text that are looked up; later ones reach nobody */
 };
 
@@ -22,7 +24,8 @@ enum mention_kind {
     MENTION_NOBODY,
     MENTION_PERSON, /* has one id */
     MENTION_ALL,
-    MENTION_HERE /* the first one in a text has the ids of the active members */
+    MENTION_HERE, /* the first one in a text has the ids of the active members */
+    MENTION_GROUP /* the first one with its name has the ids of a room's members */
 };
 
 struct mention {
@@ -40,5 +43,7 @@ struct wording { /* a text, with all that is needed to show its mentions */
 void mentions_add(struct buf *list, const struct mention *mention);
 /* Removes the first mention from `rest`. Returns false at the end, or if the list is damaged. */
 bool mentions_next(struct slice *rest, struct mention *mention);
+/* The first data format that has such a list. */
+uint32_t mentions_format(struct slice list);
 /* Can an event of this kind and text have this list, which is not empty? The rules never change. */
 bool mentions_are_lawful(struct slice list, enum event_kind kind, struct slice text);

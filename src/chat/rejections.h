@@ -105,7 +105,14 @@
     X(CHAT_NEEDS_FACTOR, 403, "needs_factor",                                                      \
       "This chat requires a second factor. Sign in with a browser to set one up.")                 \
     X(CHAT_ROOM_RESERVED, 422, "invalid_room", /* never sent to another node */                    \
-      "That name is reserved, because one of Live Tea's own addresses has it.")
+      "That name is reserved, because one of Live Tea's own addresses has it.")                    \
+    X(CHAT_ANNOUNCEMENT_ONLY, 403, "announcement_only",                                            \
+      "This room is for announcements, so only its managers can do that. Everybody can react, "    \
+      "and reply in threads.")                                                                     \
+    X(CHAT_NO_GROUP, 409, "no_group", "Only a public room can be mentioned as a group.")           \
+    X(CHAT_MENTIONS_FULL, 422, "too_many_mentions",                                                \
+      "A message can mention up to 20 groups, whose members add up to 800 at most. Mention "       \
+      "fewer, or write @all in the group's own room.")
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

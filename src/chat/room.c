@@ -7,7 +7,7 @@
 #include "chat/membership.h"
 
 /* See the second form in room.h. */
-enum { HEAD = 2 + 16 + 5 * 8 + 4, ARCHIVED = 1, DEFAULT = 2, LACKS_CREATION = 4 };
+enum { HEAD = 2 + 16 + 5 * 8 + 4, LACKS_CREATION = 4 };
 
 bool room_key_lawful(struct slice key)
 {
@@ -60,6 +60,24 @@ void room_name_fold(struct buf *out, struct slice name)
     if (name.len <= ROOM_TITLE_MAX && !text_room(out, name)) text_fold(out, name);
 }
 
+/* ---- switches ---- */
+
+#define SWITCH_ROW(member, ...) {offsetof(struct room_state, member), __VA_ARGS__},
+const struct room_switch room_switches[] = {ROOM_SWITCH_TABLE(SWITCH_ROW){0}};
+
+static void set_switch(struct room_state *state, const struct room_switch *one, bool is_on)
+{
+    *(bool *)((char *)state + one->offset) = is_on;
+}
+
+unsigned room_state_switches(const struct room_state *state)
+{
+    unsigned bits = 0;
+    for (const struct room_switch *one = room_switches; one->name != NULL; one++)
+        if (*(const bool *)((const char *)state + one->offset)) bits |= one->bit;
+    return bits;
+}
+
 /* ---- the state ---- */
 
 /* A description contains no zero byte, so that byte tells the two forms apart. */
@@ -67,15 +85,15 @@ struct room_state room_state_read(struct slice value)
 {
     if (value.len < HEAD || value.at[0] != '\0') return (struct room_state){.description = value};
     struct wire parts = wire_of(slice_skip(value, HEAD));
-    struct room_state state = {.is_archived = (value.at[1] & ARCHIVED) != 0,
-                               .is_default = (value.at[1] & DEFAULT) != 0,
-                               .description_number = little_load(value.at + 18, 8),
+    struct room_state state = {.description_number = little_load(value.at + 18, 8),
                                .title_number = little_load(value.at + 26, 8),
                                .gone_seq = little_load(value.at + 34, 8),
                                .gone_number = little_load(value.at + 42, 8),
                                .deleted_number = little_load(value.at + 50, 8),
                                .retention_s = little_load_u32(value.at + 58),
                                .lacks_creation = (value.at[1] & LACKS_CREATION) != 0};
+    for (const struct room_switch *one = room_switches; one->name != NULL; one++)
+        set_switch(&state, one, (value.at[1] & one->bit) != 0);
     memcpy(&state.creator, value.at + 2, sizeof state.creator);
     state.description = wire_get_long_text(&parts);
     state.names = wire_get_long_text(&parts);
@@ -187,9 +205,8 @@ bool room_state_hides(const struct room_state *state, const struct event *event)
 static struct shared *encode(const struct room_state *state)
 {
     static const char zeros[HEAD];
-    char head[HEAD] = {'\0', (char)((state->is_archived ? ARCHIVED : 0) |
-                                    (state->is_default ? DEFAULT : 0) |
-                                    (state->lacks_creation ? LACKS_CREATION : 0))};
+    char head[HEAD] = {
+        '\0', (char)(room_state_switches(state) | (state->lacks_creation ? LACKS_CREATION : 0u))};
     memcpy(head + 2, &state->creator, sizeof state->creator);
     if (state->description.len > 0) little_store(head + 18, state->description_number, 8);
     little_store(head + 26, state->title_number, 8);
@@ -273,7 +290,6 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
     struct room_state state = room_state_read(shared_slice_or_empty(before));
     struct id_list people;
     char pins[8 * PINS_MAX];
-    bool is_yes = slice_is(event->body, "yes");
     LOCAL_BUF(names, ROOM_STATE_MAX);
     LOCAL_BUF(notes, ROOM_STATE_MAX);
     *replaced = 0;
@@ -290,8 +306,8 @@ struct shared *room_state_apply(struct shared *before, const struct event *event
         state.names = with_alias(&names, state.names, event->body);
     }
     if (event->kind == EVENT_SLACK_CHANNEL_SET) state.slack_id = event->body;
-    if (event->kind == EVENT_ROOM_ARCHIVED) state.is_archived = is_yes;
-    if (event->kind == EVENT_ROOM_DEFAULT_SET) state.is_default = is_yes;
+    for (const struct room_switch *one = room_switches; one->name != NULL; one++)
+        if (event->kind == one->kind) set_switch(&state, one, slice_is(event->body, "yes"));
     if (state.is_archived) state.is_default = false;
     if (ends_description(&state, event)) {
         bool is_new = event->kind == EVENT_ROOM_DESCRIBED;

@@ -10,7 +10,7 @@
  * value is the state of a new room. The event store keeps it in one of two forms:
  *
  *   after an event of version 2   the description
- *   after one of version 3        0 u8 | flags u8: 1 archived, 2 default, 4 lacks_creation
+ *   after one of version 3        0 u8 | flags u8: 4 lacks_creation, and the switches
  *                                 | creator 16 | description_number, title_number, gone_seq,
  *                                 gone_number and deleted_number, u64 each | retention_s u32
  *                                 | description, names and people, each after its length u16
@@ -56,6 +56,16 @@ void room_key_add_private(struct buf *out, const struct room_id *id);
 /* Appends a name or title in a form for comparing: "#Legal Cases" becomes "legal-cases". */
 void room_name_fold(struct buf *out, struct slice name);
 
+/* A switch is a property of a room that is either on or off. Its row is all that it needs to be
+ * applied, stored, set by the API and forms, listed in the API, and followed by open pages.
+ *
+ * member of struct room_state, name in the API, the kind that sets it, its bit in the stored flags */
+#define ROOM_SWITCH_TABLE(X)                                                                    \
+    X(is_archived, "archived", EVENT_ROOM_ARCHIVED, 1)                                          \
+    X(is_default, "default", EVENT_ROOM_DEFAULT_SET, 2)                /* newcomers join it */  \
+    X(is_announcement, "announcement", EVENT_ROOM_ANNOUNCEMENT_SET, 8) /* see room_lets_post */ \
+    X(is_group, "group", EVENT_ROOM_GROUP_SET, 16)                     /* markup/groups.h */
+
 struct room_state { /* the slices point into the value, and may be empty */
     struct slice description;
     uint64_t description_number; /* of its event; 0 = it has version 2, or there is none */
@@ -66,8 +76,9 @@ struct room_state { /* the slices point into the value, and may be empty */
     struct slice notes;    /* oldest first: see room_state_note */
     struct slice slack_id; /* of the channel that it was imported from */
     struct sender_id creator; /* zeros if a message has created the room */
-    bool is_archived;
-    bool is_default; /* newcomers join it */
+#define ROOM_SWITCH_MEMBER(member, ...) bool member;
+    ROOM_SWITCH_TABLE(ROOM_SWITCH_MEMBER)
+#undef ROOM_SWITCH_MEMBER
     /* ---- see deletions.h ---- */
     uint32_t retention_s;
     uint64_t gone_seq;       /* messages up to this seq are gone */
@@ -75,6 +86,18 @@ struct room_state { /* the slices point into the value, and may be empty */
     uint64_t deleted_number; /* of the last room_deleted, or 0 */
     bool lacks_creation;     /* no room_created has followed that event */
 };
+
+struct room_switch {
+    size_t offset;    /* in struct room_state */
+    const char *name; /* NULL ends room_switches */
+    enum event_kind kind;
+    uint8_t bit;
+};
+
+extern const struct room_switch room_switches[];
+
+/* Returns the bits of the switches that are on. */
+unsigned room_state_switches(const struct room_state *state);
 
 /* A deleted room's key is free again: room_created or a message begins the room anew. `last_number`
  * is that of the room's last message. */

@@ -35,6 +35,28 @@ bool room_is_managed_by(const struct accounts *accounts, const struct room_card 
     return is_admin(account) || is_managed_by_member(accounts, card, &account->id);
 }
 
+bool room_lets_post(const struct accounts *accounts, const struct room_card *card,
+                    const struct account *account)
+{
+    if (!card->state.is_announcement) return true;
+    if (account_is_bot(account)) return account_membership(account, &card->id) != NULL;
+    return account != NULL && room_is_managed_by(accounts, card, account);
+}
+
+/* Is it a command that this room accepts only from those who may post? */
+static bool is_restricted(const struct accounts *accounts, const struct room_card *card,
+                          const struct command *command)
+{
+    struct id_list people;
+    if (!card->state.is_announcement) return false;
+    if (command->kind == EVENT_MESSAGE_SENT) return command->thread == 0 || command->is_broadcast;
+    if (command->kind == EVENT_MEMBERS_ADDED && id_list_read(&people, command->text)) {
+        for (size_t i = 0; i < people.count; i++)
+            if (account_is_bot(accounts_find(accounts, &people.ids[i]))) return true;
+    }
+    return command->kind == EVENT_MESSAGE_PINNED || command->kind == EVENT_ROOM_DESCRIBED;
+}
+
 bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
                       const struct command *command)
 {
@@ -43,7 +65,8 @@ bool room_needs_admin(const struct accounts *accounts, const struct room_card *c
     bool removes_another = command->kind == EVENT_MEMBER_REMOVED &&
                            id_list_read(&people, command->text) &&
                            !sender_id_equal(&people.ids[0], &command->sender_id);
-    return (removes_another || event_kinds[command->kind].author == BY_MANAGER) &&
+    return (removes_another || event_kinds[command->kind].author == BY_MANAGER ||
+            is_restricted(accounts, card, command)) &&
            !is_managed_by_member(accounts, card, &command->sender_id);
 }
 
@@ -208,6 +231,8 @@ static enum chat_rejection judge_management(const struct judging *judging)
         return unless(account_membership(accounts_find(accounts, &people.ids[0]), &card->id) !=
                           NULL,
                       CHAT_NOT_MEMBER);
+    if (kind == EVENT_ROOM_GROUP_SET && slice_is(judging->command->text, "yes"))
+        return unless(!room_is_private(card->key), CHAT_NO_GROUP);
     return kind == EVENT_ROOM_RENAMED ? judge_name(judging) : CHAT_ACCEPTED;
 }
 
@@ -247,5 +272,8 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
         !command_is_by_operator(command))
         return CHAT_NO_ROOM;
     if (card->state.is_archived && !kind_has(kind, KIND_IN_ARCHIVE)) return CHAT_ARCHIVED;
+    if (is_restricted(chat->accounts, card, command) &&
+        !room_lets_post(chat->accounts, card, judging.sender))
+        return CHAT_ANNOUNCEMENT_ONLY;
     return is_management_kind(kind) ? judge_management(&judging) : CHAT_ACCEPTED;
 }

@@ -1,5 +1,5 @@
 /* The rules about rooms that depend on the state of the chat: who is in a room, who manages it,
- * and whether it is archived. The leader and chat_apply both check them, in the order of the log.
+ * and how its switches are set. The leader and chat_apply both check them, in the order of the log.
  * Pure.
  */
 #pragma once
@@ -33,6 +33,10 @@ bool room_fits_account(const struct catalog *catalog, const struct account *acco
  * private room is gone, all its members may. */
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
                         const struct account *account);
+/* May the account write outside threads, pin and describe? In an announcement room, only managers
+ * and the room's bots may. So there only managers add bots. */
+bool room_lets_post(const struct accounts *accounts, const struct room_card *card,
+                    const struct account *account);
 /* Does room_judge accept this command only if its sender is an administrator? */
 bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
                       const struct command *command);

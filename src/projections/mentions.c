@@ -1,7 +1,8 @@
 /* The projection of mentions: whom each message mentions.
  *
  * A message mentions those in its list (chat/mentions.h), and the author of the message that it
- * quotes. @all and @here mean nobody in a reply that only a thread shows.
+ * quotes. @all and @here mean nobody in a reply that only a thread shows. A group counts as
+ * naming each of its members.
  *
  * Without a list, a row has the name as it was written, because replaced logins and names are
  * erased from the history. inbox.c finds the person. With accounts a name is one word or two, and
@@ -21,11 +22,10 @@ struct finding { /* the targets of one text */
     const struct projecting *p;
     uint64_t thread;
     size_t count, full_names;
-    struct slice here; /* the ids of @here, which are not in `all` */
     struct target {
         uint64_t target, longer;
         bool is_by_id;
-    } all[TARGETS_MAX];
+    } all[TARGETS_MAX]; /* without the ids in the event's list */
 };
 
 /* ---- reading a text ---- */
@@ -81,21 +81,22 @@ static void read_text(struct finding *finding)
 
 static void read_list(struct finding *finding, struct slice list)
 {
-    for (struct mention one; mentions_next(&list, &one);) {
-        if (one.kind == MENTION_PERSON) {
-            add_target(finding, short_id(one.ids.at), 0);
-            finding->all[place_of(finding, short_id(one.ids.at))].is_by_id = true;
-        }
-        if (finding->thread != 0) continue;
-        if (one.kind == MENTION_ALL) add_target(finding, EVERYBODY, 0);
-        if (one.kind == MENTION_HERE && one.ids.len > 0) finding->here = one.ids;
-    }
+    for (struct mention one; mentions_next(&list, &one);)
+        if (one.kind == MENTION_ALL && finding->thread == 0) add_target(finding, EVERYBODY, 0);
+}
+
+/* Returns the ids of the people whom this mention reaches. */
+static struct slice reached_by(const struct finding *finding, const struct mention *mention)
+{
+    return mention->kind == MENTION_HERE && finding->thread != 0 ? slice_of("") : mention->ids;
 }
 
 static bool has_target(const struct finding *finding, uint64_t target)
 {
-    for (size_t at = 0; at < finding->here.len; at += sizeof(struct sender_id))
-        if (short_id(finding->here.at + at) == target) return true;
+    struct slice list = finding->p->event->mentions;
+    for (struct mention one; mentions_next(&list, &one);)
+        for (size_t at = 0; at < reached_by(finding, &one).len; at += sizeof(struct sender_id))
+            if (short_id(one.ids.at + at) == target) return true;
     return place_of(finding, target) < finding->count;
 }
 
@@ -131,6 +132,19 @@ static void put(struct projecting *p, const struct event *message, uint64_t thre
     projecting_note(p, CHANGED_TARGET, to.target);
 }
 
+/* Puts the people who are named in the event's list, or else those of its @here. */
+static void put_listed(struct projecting *p, const struct event *message,
+                       const struct finding *finding, bool is_by_id)
+{
+    struct slice list = p->event->mentions;
+    for (struct mention one; mentions_next(&list, &one);) {
+        if (is_by_id == (one.kind == MENTION_HERE)) continue;
+        for (size_t at = 0; at < reached_by(finding, &one).len; at += sizeof(struct sender_id))
+            put(p, message, finding->thread,
+                (struct target){.target = short_id(one.ids.at + at), .is_by_id = is_by_id});
+    }
+}
+
 /* Drops the targets of a message, except those in `kept`, which may be NULL. */
 static void drop_others(struct projecting *p, uint64_t number, const struct finding *kept)
 {
@@ -155,10 +169,10 @@ static void take_text(struct projecting *p, const struct event *message)
     read_list(&finding, event->mentions);
     if (has_sign && event->mentions.len == 0) read_text(&finding);
     drop_others(p, message->number, &finding);
-    for (size_t at = 0; at < finding.here.len; at += sizeof(struct sender_id))
-        put(p, message, 0, (struct target){.target = short_id(finding.here.at + at)});
     for (size_t i = 0; i < finding.count; i++)
         put(p, message, finding.thread, finding.all[i]);
+    put_listed(p, message, &finding, false);
+    put_listed(p, message, &finding, true); /* last, because being named counts for more */
 }
 
 /* Replies move into the room when their thread's first message is deleted. */

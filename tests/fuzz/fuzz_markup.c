@@ -55,7 +55,7 @@ static void check_mentions(struct slice text, struct slice list)
     mentions_resolve(&sent, &command, accounts, slice_make(&active, sizeof active));
     FUZZ_HOLDS(sent.len == 0 || mentions_are_lawful(buf_slice(&sent), EVENT_MESSAGE_SENT, half));
     command.text = text;
-    mentions_find(&edited, &command, accounts,
+    mentions_find(&edited, &command, accounts, NULL,
                   (struct wording){.text = half, .mentions = buf_slice(&sent)});
     FUZZ_HOLDS(edited.len == 0 ||
                mentions_are_lawful(buf_slice(&edited), EVENT_MESSAGE_EDITED, text));

@@ -102,7 +102,7 @@ static const char *reached(const struct accounts *accounts, const char *text, st
     struct command command = {.room = slice_of("tea"), .text = slice_from(text)};
     struct mention one;
     LOCAL_BUF(list, MENTION_LIST_MAX);
-    mentions_find(&list, &command, accounts, edited);
+    mentions_find(&list, &command, accounts, NULL, edited);
     struct slice rest = buf_slice(&list);
     if (!mentions_next(&rest, &one) || one.kind == MENTION_NOBODY) return "";
     if (one.kind != MENTION_PERSON) return one.kind == MENTION_ALL ? "all" : "here";
@@ -232,7 +232,7 @@ static void an_edit_keeps_the_people_of_here(void **state)
         LOCAL_BUF(before, MENTION_LIST_MAX);
         LOCAL_BUF(after, MENTION_LIST_MAX);
         mentions_resolve(&before, &command, accounts, slice_make(&active, people * sizeof active));
-        mentions_find(&after, &command, accounts,
+        mentions_find(&after, &command, accounts, NULL,
                       (struct wording){.text = command.text, .mentions = buf_slice(&before)});
         assert_int_equal(mentions_lack_active(buf_slice(&after)), people == 0);
         assert_int_equal(slice_equal(buf_slice(&after), buf_slice(&before)), people == 1);

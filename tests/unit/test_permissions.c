@@ -71,6 +71,8 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ROOM_RENAMED, MEMBER, ""},
                  {EVENT_ROOM_ARCHIVED, MEMBER, ""},
                  {EVENT_ROOM_DEFAULT_SET, MEMBER, ""},
+                 {EVENT_ROOM_ANNOUNCEMENT_SET, MEMBER, ""},
+                 {EVENT_ROOM_GROUP_SET, MEMBER, ""},
                  {EVENT_MEMBERS_ADDED, MEMBER, ""},
                  {EVENT_MEMBER_REMOVED, MEMBER, ""},
                  {EVENT_ROOM_MARKED, MEMBER, ""},

@@ -78,6 +78,7 @@ static const char *error_of(const struct slack_call *call, const struct outcome 
         [CHAT_ROOM_INVALID] = "channel_not_found",
         [CHAT_NO_ROOM] = "channel_not_found",
         [CHAT_ARCHIVED] = "is_archived",
+        [CHAT_ANNOUNCEMENT_ONLY] = "restricted_action",
         [CHAT_NO_MESSAGE] = "message_not_found",
         [CHAT_REMOVED] = "message_not_found",
         [CHAT_NOT_YOURS] = "cant_update_message",

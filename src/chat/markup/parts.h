@@ -38,6 +38,7 @@ struct part {
     uint8_t depth;     /* of a PART_ITEM: 0 to ITEM_DEPTH_MAX */
     bool is_unreached; /* wording_read: this PART_TEXT is a name that reaches nobody */
     bool is_here;      /* wording_read: this PART_PERSON is an @here that has reached only some */
+    bool is_group;     /* wording_read: this PART_PERSON names a group (groups.h) */
     struct slice text, scheme;
     const struct account *person; /* wording_read: whom this PART_PERSON means; else NULL */
 };

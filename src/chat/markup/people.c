@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "base/ascii.h"
+#include "chat/markup/groups.h"
 
 enum {
     ID = sizeof(struct sender_id),
@@ -10,7 +11,7 @@ enum {
     NAMED_MAX = CHAT_TEXT_CODE_POINTS_MAX / 2 * MENTION_HEAD + MENTIONED_MAX * ID,
     HERE_MAX = MENTION_LIST_MAX - NAMED_MAX /* bytes of the ids of @here */
 };
-static_assert(HERE_MAX >= PRESENCE_ENTRIES_MAX * ID,
+static_assert(HERE_MAX >= (PRESENCE_ENTRIES_MAX + GROUPED_MAX) * ID,
               "@here reaches all people of a full node, in any text");
 
 static const struct names logins = {.has_logins = true};
@@ -55,6 +56,8 @@ struct listing {
     struct wording edited; /* the text that it replaces; else empty */
     struct doubts doubts;
     bool has_here;
+    const struct catalog *catalog;
+    size_t groups, grouped; /* how many groups it has mentioned, and how many ids they have */
     /* ---- for an old text ---- */
     uint64_t number;
     size_t full_names;
@@ -89,6 +92,27 @@ static struct mention find_kept(const struct wording *edited, const struct name_
     return kept;
 }
 
+/* `room` is NULL if the name was a group only in the edited text. */
+static size_t add_group(struct listing *listing, struct slice text, size_t len,
+                        const struct room_card *room)
+{
+    LOCAL_BUF(ids, ACCOUNTS_MAX * ID);
+    struct mention mention = {.len = len, .kind = MENTION_GROUP};
+    struct name_end name = {.hash = name_hash(slice_first(text, len)), .len = len};
+    struct wording earlier = {.text = listing->text, .mentions = buf_slice(listing->list)};
+    struct mention kept = find_kept(&listing->edited, &name, 1);
+    if (find_kept(&earlier, &name, 1).kind == MENTION_GROUP || listing->groups++ >= GROUPS_MAX)
+        return add(listing, text, mention);
+    if (kept.kind == MENTION_GROUP)
+        buf_add(&ids, kept.ids);
+    else if (room != NULL)
+        group_add_members(&ids, listing->accounts, room);
+    listing->grouped += ids.len / ID;
+    if (listing->grouped <= GROUPED_MAX) mention.ids = buf_slice(&ids);
+    if (ids.len == 0) mention.kind = MENTION_NOBODY;
+    return add(listing, text, mention);
+}
+
 static size_t add_new(void *owner, struct slice text)
 {
     struct listing *listing = owner;
@@ -107,6 +131,12 @@ static size_t add_new(void *owner, struct slice text)
     if (kept.len > 0 && kept.len >= len) mention = kept;
     if (is_mistaken(&listing->doubts, &mention, text))
         mention = mention_of(NULL, word.len > mention.len ? word.len : mention.len);
+    if (mention.kind == MENTION_GROUP) return add_group(listing, text, mention.len, NULL);
+    /* A person's name wins, even if several people have it. */
+    struct group group = group_find(listing->looked_up <= MENTIONED_MAX ? listing->catalog : NULL,
+                                    text, ends, count);
+    if (group.len > len && group.len > kept.len)
+        return add_group(listing, text, group.len, group.room);
     if (mention.kind == MENTION_HERE && listing->has_here) mention.ids.len = 0;
     listing->has_here |= mention.kind == MENTION_HERE;
     return add(listing, text, mention);
@@ -150,18 +180,19 @@ bool command_may_mention(const struct command *command)
            names_has_sign(command->text);
 }
 
-void mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
-                   struct wording edited)
+bool mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
+                   const struct catalog *catalog, struct wording edited)
 {
     struct listing listing = {
         .list = list,
         .text = command->text,
         .accounts = accounts,
+        .catalog = catalog,
         .edited = edited,
         .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
     listing.room = room_id_of(command->room);
     make_list(&listing, add_new);
-    assert(!list->overflowed);
+    return !list->overflowed && listing.groups <= GROUPS_MAX && listing.grouped <= GROUPED_MAX;
 }
 
 /* ---- the people of @here ---- */
@@ -193,7 +224,7 @@ void mentions_add_active(struct buf *list, const struct command *command,
     LOCAL_BUF(ids, HERE_MAX);
     find_active(&ids, command, accounts, active);
     enum mention_kind here = ids.len > 0 ? MENTION_HERE : MENTION_NOBODY;
-    if (ids.overflowed) here = MENTION_ALL;
+    if (ids.overflowed || command->mentions.len + ids.len > MENTION_LIST_MAX) here = MENTION_ALL;
     struct slice people = here == MENTION_HERE ? buf_slice(&ids) : slice_of("");
     struct slice rest = command->mentions;
     for (struct mention one; mentions_next(&rest, &one); mentions_add(list, &one)) {
@@ -209,7 +240,7 @@ void mentions_resolve(struct buf *list, const struct command *command,
                       const struct accounts *accounts, struct slice active)
 {
     LOCAL_BUF(found, MENTION_LIST_MAX);
-    mentions_find(&found, command, accounts, (struct wording){.number = 0});
+    (void)mentions_find(&found, command, accounts, NULL, (struct wording){.number = 0});
     struct command listed = *command;
     listed.mentions = buf_slice(&found);
     mentions_add_active(list, &listed, accounts, active);
@@ -252,11 +283,13 @@ static void show_mention(struct showing *showing, struct part part)
         mention.kind = MENTION_NOBODY;
     if (mention.kind == MENTION_PERSON)
         part.person = accounts_find(showing->accounts, (const void *)mention.ids.at);
+    part.is_group = mention.kind == MENTION_GROUP;
     if (part.person != NULL) {
         buf_add_char(&name, '@');
         buf_add(&name, account_name(part.person));
         part.text = buf_slice(&name);
-    } else if (mention.kind < MENTION_ALL || showing->wording->has_no_audience) {
+    } else if (mention.kind < MENTION_ALL ||
+               (showing->wording->has_no_audience && !part.is_group)) {
         part.kind = PART_TEXT;
         part.is_unreached = true;
     }

@@ -15,16 +15,17 @@ bool command_may_mention(const struct command *command);
 /* ---- each `list` is an empty buffer of MENTION_LIST_MAX bytes ---- */
 
 /* Makes the list for such a command. Each name costs a pass over all accounts. `edited` is the text
- * that an edit replaces, or empty: a name that has reached people there keeps them. */
-void mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
-                   struct wording edited);
+ * that an edit replaces, or empty: a name that has reached people there keeps them. `catalog` has
+ * the groups, and may be NULL. Returns false if the text exceeds GROUPS_MAX or GROUPED_MAX. */
+bool mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
+                   const struct catalog *catalog, struct wording edited);
 /* Has a list from mentions_find an @here that needs mentions_add_active? */
 bool mentions_lack_active(struct slice list);
 /* Copies the command's list, and adds the active members to @here. `active` has the people who are
  * using the chat, struct sender_id each. If the members do not fit, @here becomes @all. */
 void mentions_add_active(struct buf *list, const struct command *command,
                          const struct accounts *accounts, struct slice active);
-/* Both steps for a new message. */
+/* Both steps for a new message, without groups. */
 void mentions_resolve(struct buf *list, const struct command *command,
                       const struct accounts *accounts, struct slice active);
 

@@ -3,9 +3,11 @@
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "chat/account_rules.h"
 #include "chat/changes.h"
 #include "chat/file_tokens.h"
 #include "chat/markup/people.h"
+#include "chat/room_rules.h"
 #include "chat/ts.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
@@ -383,8 +385,8 @@ static void secure(struct command_msg *msg, void (*done)(void *, const struct fi
 }
 
 /* This can take milliseconds, so it must not run on the domain thread, which has raft. A command
- * that is sent again keeps its list. */
-static void find_mentions(const struct web_thread *thread, struct command_msg *msg)
+ * that is sent again keeps its list. Returns false if its groups are too large. */
+static bool find_mentions(const struct web_thread *thread, struct command_msg *msg)
 {
     struct command *command = &msg->request.command;
     struct wording edited = {.number = 0};
@@ -392,16 +394,29 @@ static void find_mentions(const struct web_thread *thread, struct command_msg *m
     struct changes changes;
     if (msg->mentions != NULL || !has_format(thread, FORMAT_MENTIONS) ||
         !accounts_enabled(thread->accounts) || !command_may_mention(command))
-        return;
+        return true;
     if (command->kind == EVENT_MESSAGE_EDITED && event_reader_begin(thread->reader, NULL) == 0 &&
         event_reader_message(thread->reader, command->about, &message, NULL) == 0 &&
         changes_read(&changes, message.changes))
         edited = changes_wording(&changes, &message);
     LOCAL_BUF(list, MENTION_LIST_MAX);
-    mentions_find(&list, command, thread->accounts, edited);
+    bool fits = mentions_find(&list, command, thread->accounts, thread->catalog, edited);
     event_reader_end(thread->reader);
+    if (!fits) return false;
     msg->mentions = shared_copy(buf_slice(&list));
     command->mentions = shared_slice(msg->mentions);
+    return true;
+}
+
+/* The rules of rooms see only the account's role, which its token may lack (chat/credentials.h). */
+static bool posts_with_lapsed_role(const struct web_thread *thread, const struct command_msg *msg)
+{
+    const struct command *command = &msg->request.command;
+    if (!is_conversation_kind(command->kind) || principal_is_admin(&msg->principal) ||
+        !accounts_is_admin(thread->accounts, &command->sender_id))
+        return false;
+    const struct room_card *card = catalog_find(thread->catalog, command->room);
+    return card != NULL && room_needs_admin(thread->accounts, card, command);
 }
 
 static void send_checked(struct web_thread *thread, struct command_msg *msg)
@@ -418,7 +433,14 @@ static void send_checked(struct web_thread *thread, struct command_msg *msg)
         web_thread_send_response(thread, &msg->msg);
         return;
     }
-    find_mentions(thread, msg);
+    bool is_lapsed = posts_with_lapsed_role(thread, msg);
+    if (is_lapsed || !find_mentions(thread, msg)) {
+        msg->response = (struct command_response){.kind = RESPONSE_REJECTED,
+                                                  .rejection = is_lapsed ? CHAT_ANNOUNCEMENT_ONLY
+                                                                         : CHAT_MENTIONS_FULL};
+        web_thread_send_response(thread, &msg->msg);
+        return;
+    }
     if (msg->request.command.files.len > 0) {
         secure(msg, on_secured);
         return;

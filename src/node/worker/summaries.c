@@ -194,7 +194,8 @@ void summaries_project(struct summaries *summaries, const struct shared *changes
 
 static bool has_same_state(const struct room_card *a, const struct room_card *b)
 {
-    return slice_equal(a->name, b->name) && a->state.is_archived == b->state.is_archived &&
+    return slice_equal(a->name, b->name) &&
+           room_state_switches(&a->state) == room_state_switches(&b->state) &&
            slice_equal(a->state.description, b->state.description) &&
            a->state.gone_seq == b->state.gone_seq;
 }

@@ -1,0 +1,49 @@
+#include "chat/markup/groups.h"
+
+static void try_name(struct group *best, const struct catalog *catalog, struct slice text,
+                     size_t len)
+{
+    LOCAL_BUF(name, ROOM_MAX);
+    if (len <= best->len || names_is_fragment(text, len) ||
+        !room_name_add(&name, slice_first(text, len)) || name_is_everybody(buf_slice(&name)))
+        return;
+    const struct room_card *room = catalog_find(catalog, buf_slice(&name));
+    if (room != NULL && room->state.is_group && !room->state.is_archived)
+        *best = (struct group){room, len};
+}
+
+struct group group_find(const struct catalog *catalog, struct slice text,
+                        const struct name_end *ends, size_t count)
+{
+    struct group best = {.len = 0};
+    if (catalog == NULL) return best;
+    /* A room's name may be longer than any person's, which is where `ends` stop. */
+    try_name(&best, catalog, text, names_room(NULL, text));
+    for (size_t i = 0; i < count; i++) {
+        struct slice name = slice_first(text, ends[i].len);
+        if (slice_find(name, ' ') < name.len || names_has_sign(name)) break;
+        if (ends[i].is_after_letter) try_name(&best, catalog, text, name.len);
+    }
+    return best;
+}
+
+void group_add_members(struct buf *ids, const struct accounts *accounts,
+                       const struct room_card *room)
+{
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (account_is_person(account) && account->is_active &&
+            account_membership(account, &room->id) != NULL)
+            buf_append(ids, &account->id, sizeof account->id);
+    }
+}
+
+bool group_name_is_taken(const struct accounts *accounts, struct slice name)
+{
+    struct name_end ends[NAME_CODE_POINTS_MAX];
+    const struct account *person;
+    struct room_id anywhere = {{0}};
+    size_t count = names_ends(ends, name);
+    return name_is_everybody(name) ||
+           accounts_find_called(accounts, ends, count, &anywhere, &person) == name.len;
+}
