@@ -11,7 +11,7 @@ import style from "offline-style";
 const worker = self;
 
 const ANSWER_MS = 3000; // for a page that wakes from sleep
-const NOT_CHAT = /^\/(api\/|assets\/|-\/(settings|admin|sign-in|join|reset|people|rooms\/))/;
+const NOT_CHAT = /^\/(api\/|assets\/|-\/(settings|admin|security|sign-in|join|reset|people|rooms\/))/;
 
 /** Tags since this worker started. A new leader repeats the last pushes within seconds. */
 const shownTags = new Set();

@@ -1,4 +1,5 @@
-/* The sidebar around the settings of a person (/-/settings) or of a room (/-/rooms/ROOM).
+/* The sidebar around the settings of a person (/-/settings, /-/security), of a room
+ * (/-/rooms/ROOM) or of the team (/-/admin).
  *
  * The forms come from src/site with the HTTP response, and a join leaves them alone. Browsers post
  * them, because password managers rely on that, and because a response can set a cookie. If the
@@ -19,6 +20,8 @@ struct settings_page {
 
 static struct slice title_of(const struct page_route *route)
 {
+    if (route->form == FORM_ADMIN) return slice_of("Administration");
+    if (route->form == FORM_SECURITY) return slice_of("Second factor");
     return slice_from(route->form == FORM_ROOM ? "Room settings" : "Settings");
 }
 
@@ -28,7 +31,7 @@ static void settings_view_render(struct render *r, const void *page, const void 
     const struct page_route *route = visitor->live->route;
     struct settings_page view = {.title = title_of(route)};
     visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));
-    view.links_admin = view.v.is_admin && route->form != FORM_ROOM;
+    view.links_admin = view.v.is_admin && route->form == FORM_NONE;
     if (route->posted != NULL) view.forms.text = route->posted->html;
     settings_render(r, &view, shared);
     visitor_view_close(&view.v);

@@ -75,6 +75,12 @@ static enum live_find find(const struct channel *channel, struct slice path,
 {
     enum live_find found = pages_find(path, target->route, to);
     if (found != LIVE_FOUND) return found;
+    /* A change of role closes the socket, so this also ends an open page with its links. */
+    const struct page_route *route = target->route;
+    if (route->form == FORM_ADMIN && !channel->session->principal.is_admin) {
+        buf_add_char(to, '/');
+        return LIVE_ELSEWHERE;
+    }
     const struct room_card *card =
         catalog_find(page_catalog(channel->host), route_room(target->route));
     if (card != NULL) route_set_room(target->route, card->key);

@@ -109,6 +109,9 @@ static struct slice read_form(struct slice path, struct page_route *address)
         address->form = FORM_NEW_DIRECT;
         return slice_of("/-/rooms");
     }
+    if (slice_is(path, "/-/admin")) address->form = FORM_ADMIN;
+    if (slice_is(path, "/-/security")) address->form = FORM_SECURITY;
+    if (address->form != FORM_NONE) return slice_of("/-/settings");
     if (!slice_starts(path, rooms) || path.len == rooms.len) return path;
     for (size_t i = rooms.len; i < path.len; i++) /* the path may go into a Location header */
         if ((unsigned char)path.at[i] <= ' ' || path.at[i] == '/') return path;

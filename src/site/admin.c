@@ -255,7 +255,9 @@ static void fill_backup(struct form_page *page, struct admin_page *view)
 {
     const struct report *report = page->ctx->thread->report;
     int64_t at_ms = report == NULL ? 0 : report->cluster.last_backup_at_ms;
-    int64_t age_ms = clock_wall_ms() - at_ms;
+    /* A new team's first backup is due only after its first night. */
+    int64_t since_ms = at_ms != 0 ? at_ms : accounts_operator(page->ctx->accounts)->created_ms;
+    int64_t age_ms = clock_wall_ms() - since_ms;
     struct buf *text = &page->text;
     view->is_backup_old = age_ms > BACKUP_OLD_MS;
     if (at_ms == 0) {
@@ -323,7 +325,7 @@ static void respond(void *owner, const struct audit *audit)
     fill_health(page, &view);
     fill_refused_bots(page, &view);
     form_page_render(page, &admin_template, &view);
-    form_page_respond(page, "Administration");
+    form_page_respond_settings(page);
 }
 
 static void show(struct form_page *page)

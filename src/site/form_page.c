@@ -80,6 +80,11 @@ static void add_wait(const struct form_page *page)
 
 void form_page_respond(struct form_page *page, const char *title)
 {
+    struct buf *html = &page->ctx->api->site->html;
+    struct slice content = arena_move(&page->arena, html);
+    buf_add(html, slice_of("<div class=\"app on-home\"><main class=\"main\"><div class=\"page\">"));
+    buf_add(html, content);
+    buf_add(html, slice_of("</div></main></div>"));
     if (page->ctx->caller.cookie.needs_cookie)
         site_add_cookie(page->ctx, &page->ctx->caller.cookie);
     add_wait(page);

@@ -33,13 +33,17 @@ const struct account *site_short_account(const struct request_context *ctx)
     return directory_find_in(&directory, &ref, STANDING_SHORT, &account) == NULL ? NULL : account;
 }
 
+static bool is_signed_in(const struct request_context *ctx)
+{
+    struct directory directory = web_thread_directory(ctx->thread);
+    return ctx->caller.has_credential && !auth_is_revoked(&ctx->caller, &directory);
+}
+
 /* Returns the browser's account, also for a short session, or NULL. */
 static const struct account *find_owner(const struct form_page *page)
 {
     const struct request_context *ctx = page->ctx;
-    struct directory directory = web_thread_directory(ctx->thread);
-    if (!ctx->caller.has_credential || auth_is_revoked(&ctx->caller, &directory))
-        return site_short_account(ctx);
+    if (!is_signed_in(ctx)) return site_short_account(ctx);
     return accounts_find(ctx->accounts, &ctx->caller.principal.id);
 }
 
@@ -116,7 +120,7 @@ static void show(struct form_page *page)
     struct security_page view = {.f = page->view,
                                  .heading = "Second factor",
                                  .login = slice_from(account->login),
-                                 .is_short = shortfall != CHAT_ACCEPTED,
+                                 .is_short = shortfall != CHAT_ACCEPTED || !is_signed_in(page->ctx),
                                  .links = shortfall == CHAT_NEEDS_PROVIDER};
     view.has_form = !view.links || view.f.provider.len > 0;
     view.asks_code = !view.links || account->has_factor;
@@ -135,7 +139,10 @@ static void show(struct form_page *page)
     }
     if (view.enrols) fill_seed(page, &view);
     form_page_render(page, &security_template, &view);
-    form_page_respond(page, view.heading);
+    if (view.is_short) /* such a session must not see the sidebar */
+        form_page_respond(page, view.heading);
+    else
+        form_page_respond_settings(page);
 }
 
 static bool on_success(struct form_page *page)

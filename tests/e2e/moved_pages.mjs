@@ -1,10 +1,12 @@
 // Pages that have moved to another node: their session, their forms, and the offline page that
 // they leave behind. The first two nodes share a host name, and with it the browser's cookie.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { BrowserLink } from '../lib/browser_link.mjs';
 import { Cluster, freePorts } from '../lib/cluster.mjs';
+import { request } from '../lib/http.mjs';
 import { NodeClock } from '../lib/node_clock.mjs';
 import { PushService, pushArgs } from '../lib/push_service.mjs';
 import { addPerson, enable, Guest, must, password, tokenOf } from '../lib/team.mjs';
@@ -40,11 +42,11 @@ function allowPushes() {
   dispatchEvent(new Event('focus'));
 }
 
-async function visit(path) {
+async function visit(path, name = 'Kari') {
   const tab = await browser.tab();
   tab.expectsLoss().expected.push(/Failed to load resource|ServiceWorker|unauthorized live_red/);
   await tab.page.addInitScript(shortenMinutes);
-  await tab.signIn(cluster, home.link.url, 'Kari');
+  await tab.signIn(cluster, home.link.url, name);
   await tab.open(home.link.url + path);
   await until('the worker runs, and the page has joined', () =>
     tab.page.evaluate(() => !!navigator.serviceWorker.controller && !!window.livetea.outbox.ask),
@@ -223,6 +225,48 @@ describe('a page that has moved', () => {
     await signIn(tab);
     await press(tab, 'Make a token');
     await tab.page.locator('#secret').waitFor();
+  });
+
+  test('adds a bot and confirms a deletion at its new node', limit, async () => {
+    const tab = await move(await visit('/-/admin?show=bots'), near);
+    await tab.page.fill('#bot', 'kettle');
+    await press(tab, 'Add');
+    const token = await tab.page.inputValue('#lt.phx-connected #secret');
+    await must(near, 'POST /api/rooms/lobby/messages', token, { text: 'boiling' });
+    await move(tab, home);
+    assert.equal(await tab.page.inputValue('#secret'), token);
+    await tab.page.getByRole('link', { name: 'Deleting' }).click();
+    await tab.page.fill('#sender', 'kettle');
+    await press(tab, 'Delete…');
+    await tab.page.locator('#lt.phx-connected #confirm-form').waitFor();
+    await tab.accessible();
+    await press(await move(tab, near), 'Yes, go on');
+    await tab.page.getByText('The messages are being deleted.').waitFor();
+  });
+
+  test('invites at another host only after a sign-in', limit, async () => {
+    const tab = await move(await visit('/-/admin?show=invitations'), far);
+    await press(tab, 'Make a link');
+    await tab.page.getByRole('link', { name: 'Sign in', exact: true }).click();
+    await signIn(tab);
+    await press(tab, 'Make a link');
+    await tab.page.locator('#secret').waitFor();
+  });
+
+  test('sets up a second factor at its new node', limit, async () => {
+    const tab = await visit('/-/security?back=/-/settings', 'Ola'),
+      key = await tab.page.textContent('#key');
+    await tab.accessible();
+    const { headers } = await request(`${home.url}/-/security`, {
+      headers: { cookie: (await twinOf(tab)).cookie, 'accept-encoding': 'gzip' },
+    });
+    assert.deepEqual([headers.location, headers['content-encoding']], [undefined, undefined]);
+    await tab.page.fill('#password', password);
+    await move(tab, near);
+    const code = execFileSync('oathtool', ['--totp', '-b', '-N', `${clock.minutes} minutes`, key]);
+    await tab.page.fill('#code', String(code).trim());
+    await tab.page.keyboard.press('Enter');
+    await tab.page.getByRole('link', { name: 'Change or turn off' }).waitFor();
   });
 
   test('needs no sign-in after an hour, and has no resume token in its HTML', limit, async () => {

@@ -217,6 +217,51 @@ test('a room\'s settings open from its menu, and lead back to it', limit, async 
   await kari.say('still here');
 });
 
+test('the administration opens beside the sidebar, and shows a new link only once', limit, async t => {
+  const kari = await visit(t, 'kari', `/${await create('planning')}`), { page } = kari;
+  await follow(kari, 'Invite people');
+  await page.locator('#lt.phx-connected #team-form').waitFor();
+  assert.equal(await page.locator('.said.warn').count(), 0, 'a new team gets no warning');
+  const [response] = await Promise.all([page.waitForResponse(one => one.request().method() === 'POST'),
+    page.getByRole('button', { name: 'Invite everybody' }).press('Enter')]);
+  const link = await page.inputValue('#lt.phx-connected #secret'), secret = link.split('/').pop();
+  assert.deepEqual(['content-encoding', 'cache-control'].map(name => response.headers()[name]), [undefined, 'no-store']);
+  await create('arrivals');
+  await shows(kari, '.side li', 'arrivals');
+  assert.equal(await page.inputValue('#secret'), link);
+  assert.ok(await kari.hasFocus('#secret'));
+  await kari.accessible();
+
+  const kept = () => page.evaluate(() => JSON.stringify([document.body.innerHTML, localStorage, sessionStorage, history.state]));
+  await kari.mark();
+  await page.click('.side [href="/planning"]');
+  await kari.say('They are invited');
+  await kari.assertSamePage();
+  assert.ok(!(await kept() + JSON.stringify(kari.received)).includes(secret));
+  await page.evaluate(() => history.back());
+  await page.locator('#lt.phx-connected #invitations').waitFor();
+  assert.ok(!(await kept()).includes(secret));
+
+  await follow(kari, 'People');
+  await page.fill('#lt.phx-connected #q', 'anna');
+  await page.keyboard.press('Enter');
+  await page.locator('#people [data-login=zed]:only-child').waitFor();
+});
+
+test('a demotion closes the open administration with its token', limit, async t => {
+  await addPerson(cluster, 'ada', { role: 'admin' });
+  const ada = (await visit(t, 'ada', '/-/admin?show=bots')).expectsLoss(), { page } = ada;
+  await page.fill('#bot', 'kettle');
+  await press(ada, 'Add');
+  const token = await page.inputValue('#lt.phx-connected #secret');
+  await call('kari', 'PATCH /api/people/ada', { role: 'member' });
+  await page.locator('#lt.phx-connected .on-home').waitFor();
+  assert.ok(!(await page.content()).includes(token));
+  ada.expected.push(/status of 403/);
+  await page.evaluate(() => history.back());
+  await shows(ada, 'h1', 'No access');
+});
+
 test('the same forms work without JavaScript', limit, async t => {
   const per = await visit(t, 'per', '/-/rooms?create=plain', { javaScriptEnabled: false }), { page } = per;
   per.expected.push(/status of 404/);

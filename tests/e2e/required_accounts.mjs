@@ -45,7 +45,7 @@ const lead = node =>
 async function assertMakesAdmin(node, link) {
   const guest = new Guest(node);
   await guest.join(link, 'kari');
-  assert.match((await guest.open('/-/admin')).html, /<h1>Administration/);
+  assert.match((await guest.open('/-/admin')).html, />Administration<\/h1>/);
   assert.equal((await guest.open('/lobby')).status, 200);
 }
 

@@ -72,7 +72,7 @@ test('from a link to the first message; bad input keeps what was typed', limit, 
   await kari.say('hello team');
 
   await at(kari, '/-/admin?show=invitations');
-  await said(kari, 'No backup of this chat is known');
+  assert.equal(await kari.page.textContent('#backup'), 'No backup of this chat is known.');
   assert.equal((await cluster.cli(['backup', '--quiet', `${cluster.dir}/team.bak`])).code, 0);
   await until('the page shows the backup', async () => {
     await kari.page.reload();
