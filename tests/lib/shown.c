@@ -22,7 +22,8 @@ static const char *const openers[] = {
     "li class=\"in1\"",
     "li class=\"in2\"",
     "li class=\"in3\"",
-    "bdi class=\"host\" dir=\"ltr\"",
+    "span class=\"host\"",
+    "bdi dir=\"ltr\"",
     "span class=\"mention w-*\"",
     "span class=\"mention to-all\"",
     "span class=\"mention to-here\"",
@@ -156,7 +157,7 @@ static const char *restore_links(struct buf *out, struct slice html)
         struct slice address = slice_cut(&html, '"');
         slice_cut(&html, '>');
         struct slice rest = cut_at(&html, "</a>");
-        struct slice label = cut_at(&rest, " <bdi class=\"host\" dir=\"ltr\">(");
+        struct slice label = cut_at(&rest, "<span class=\"host\"> <bdi dir=\"ltr\">(");
         if (rest.len == 0) {
             buf_add(out, label);
             continue;

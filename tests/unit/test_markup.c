@@ -260,7 +260,7 @@ static void addresses_are_links(void **state)
 }
 
 #define LABEL(href, label, host) \
-    LINK_TO(href, label " <bdi class=\"host\" dir=\"ltr\">(" host ")</bdi>")
+    LINK_TO(href, label "<span class=\"host\"> <bdi dir=\"ltr\">(" host ")</bdi></span>")
 
 static void a_label_always_shows_its_host(void **state)
 {
