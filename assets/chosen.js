@@ -94,6 +94,8 @@ export class Chosen {
     if (this.box.isEditing) return this.tell("Files cannot be added while you edit a message.");
     const free = Chosen.MAX - this.all.length;
     if (files.length > free) this.tell(`A message can have ${Chosen.MAX} files. The others were left out.`);
+    /** @type {string[]} */
+    const refused = [];
     this.all = [...this.all, ...files.slice(0, free).map(file => {
       /** @type {ChosenFile} */
       const choice = { file };
@@ -101,10 +103,28 @@ export class Chosen {
         choice.made = await Prepare.file(file).catch(() => ({ file, warning: "This file cannot be read." }));
         const card = this.fill(choice);
         if (choice.made.warning) card.scrollIntoView({ block: "nearest" });
+        this.checkSize(choice, refused);
       });
       return choice;
     })];
     if (!Box.isTouched()) this.box.area?.focus();
+  }
+
+  /** Drops a file that the server finds too large. Without a connection, the upload finds out.
+   * @param {ChosenFile} choice @param {string[]} names  of those refused before, to name them all */
+  async checkSize(choice, names) {
+    const { isOriginal } = choice, { name, size } = Chosen.result(choice).file;
+    const { refused, code } = await this.box.uploads.world.ask({ name: "", size });
+    if (code !== "file_too_large" && code !== "upload_limit") return;
+    for (const [place, all] of this.places) {
+      if (!all.includes(choice)) continue;
+      choice.isOriginal = false;
+      if (isOriginal) this.fill(choice);
+      else this.places.set(place, all.filter(other => other !== choice));
+      names.push(name);
+      this.show();
+      this.tell(`${names.join(", ")}: ${refused}`);
+    }
   }
 
   /** Returns the file to send. @param {ChosenFile} choice @returns {Prepared} */
@@ -139,6 +159,7 @@ export class Chosen {
       label.prepend(Object.assign(check, { type: "checkbox", checked: choice.isOriginal, onchange: () => {
         choice.isOriginal = check.checked;
         this.fill(choice);
+        this.checkSize(choice, []);
       } }));
     }
     if (warning) Ask.add(about, "p", warning);
