@@ -66,10 +66,10 @@ export class Finder {
     });
   }
 
-  /** @returns {Destination[]} */
-  list() {
-    const { typed, directory } = this, wanted = Options.fold(typed);
-    const text = this.field.value.trim().replace(/^[＃＠]/, sign => sign.normalize("NFKC"));
+  /** The rooms and people that match, best first.
+   * @param {string} text  may begin with "#" or "@" @returns {Destination[]} */
+  places(text) {
+    const { directory } = this, wanted = Options.fold(text.replace(/^[#@]/, ""));
     const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@"))
       .map(({ name, path, face, isDirect, isUnread, isOpen }) => ({
         value: path, label: name, face, isOpen, detail: isUnread && !isOpen ? "unread" : "",
@@ -82,10 +82,17 @@ export class Finder {
       // A person comes before the groups that they are in.
       const own = Options.rank(label, wanted);
       if (!login && label.includes(", ") && own > 1) return own - 0.5;
-      return Math.max(own, login ? Options.rank(login, wanted) : 0);
+      const hasAllWords = wanted.split(" ").every(word => Options.rank(label, word) > 1);
+      return Math.max(own, Number(hasAllWords), login ? Options.rank(login, wanted) : 0);
     };
-    /** @type {Destination[]} */
-    const list = Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
+    return Options.best([...rooms, ...people], rank).slice(0, wanted ? 12 : 8);
+  }
+
+  /** @returns {Destination[]} */
+  list() {
+    const { typed, directory } = this, wanted = Options.fold(typed);
+    const text = this.field.value.trim().replace(/^[＃＠]/, sign => sign.normalize("NFKC"));
+    const list = this.places(text);
     const links = document.querySelectorAll(".side :is(.to-mentions, .to-threads, .to-invite)");
     for (const link of wanted ? links : []) {
       const label = link.querySelector(".name")?.textContent ?? "";
@@ -95,7 +102,7 @@ export class Finder {
     if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
     const name = typed.normalize().toLowerCase().replace(/\s+/g, "-"), query = encodeURIComponent(name);
     const isFree = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_.-]{0,63}$/u.test(name) && !Finder.RESERVED.test(name) && text[0] !== "@" &&
-      !rooms.some(({ label }) => label === name);
+      !directory.rooms.some(room => room.name === name && !(room.isDirect && text[0] === "#"));
     // An open cluster's page lists only the most active rooms, so the room may exist.
     if (isFree && !People.haveAccounts) list.push({ value: `/${query}`, icon: "i-plus", label: `Create or open #${name}` });
     if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?create=${query}`, icon: "i-plus", label: `Create #${name}` });

@@ -32,7 +32,7 @@ static bool has_words(struct slice text, const struct buf *folded_words, struct 
 {
     if (folded_words->len == 0) return true;
     buf_reset(scratch);
-    text_fold_bare(scratch, text);
+    text_fold_typed(scratch, text);
     return slice_search(buf_slice(scratch), buf_slice(folded_words)) < scratch->len;
 }
 
@@ -43,7 +43,7 @@ static void choose_rooms(struct rooms_model *model, const struct live *live)
     size_t found = 0, first = paging_first(live->route, ROWS_MAX);
     LOCAL_BUF(words, FOLDED_MAX);
     LOCAL_BUF(scratch, FOLDED_MAX);
-    text_fold_bare(&words, route_words(live->route));
+    text_fold_typed(&words, route_words(live->route));
     for (size_t i = 0; i < cards.count; i++) {
         const struct room_card *card = cards.items[i];
         if (card_is_direct(card) || (!has_words(card->name, &words, &scratch) &&

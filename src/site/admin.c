@@ -71,8 +71,10 @@ static bool has_words(const struct account *account, struct slice words, struct 
     if (words.len == 0) return true;
     buf_reset(folded);
     buf_printf(folded, "@%s ", account->login);
-    text_fold_bare(folded, account_name(account));
-    return memmem(folded->at, folded->len, words.at, words.len) != NULL;
+    text_fold_typed(folded, account_name(account));
+    while (words.len > 0)
+        if (slice_search(buf_slice(folded), slice_cut(&words, ' ')) == folded->len) return false;
+    return true;
 }
 
 static struct admin_row person_row(struct form_page *page, const struct account *account)
@@ -109,7 +111,7 @@ static void fill_people(struct form_page *page, struct admin_page *view)
     LOCAL_BUF(words, FOLDED_MAX);
     LOCAL_BUF(folded, 2 * FOLDED_MAX);
     view->words = params_get(&page->query, "q");
-    text_fold_bare(&words, slice_trim(view->words));
+    text_fold_typed(&words, slice_trim(view->words));
     for (size_t i = 0; i < list.count && view->remark == NULL; i++) {
         if (!has_words(list.items[i].account, buf_slice(&words), &folded)) continue;
         if (view->rows_count == ROWS_MAX)
