@@ -22,6 +22,8 @@ export class Actions {
     this.markUnread = markUnread;
     this.open = open;
     this.source = source;
+    /** @type {(line: HTMLElement, link: string) => void} */
+    this.onForward = () => {};
     /** @type {number | undefined} */
     this.noting = undefined;
     this.note = Ask.add(document.body, "div", "", "note");
@@ -73,6 +75,7 @@ export class Actions {
       [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
       [People.haveAccounts && hasBox && (!box.isThread || mayWait), "Mark unread", () => this.markUnread(line.id)],
+      [true, "Forward", () => this.onForward(line, link)],
       [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
       [true, "Copy link", () => this.copy(line, link, "Link copied.")],
       [isOwn || (mayWrite && document.querySelector("[data-admin]")), "Remove", () => this.remove(line)],

@@ -372,6 +372,14 @@ export class Box {
     this.settle();
   }
 
+  /** Adds lines to the draft of any room, but never to an edit there.
+   * @param {string} room @param {string} text */
+  addLines(room, text) {
+    const key = `${this.person} draft ${room}`, draft = this.store.getItem(key) ?? "";
+    this.store.setItem(key, `${draft.replace(/.$/, "$&\n")}${text}\n`);
+    this.write();
+  }
+
   /** Returns the draft and the chosen files of any room. @param {string} room @returns {Typed} */
   draftIn(room) {
     const open = this.room;

@@ -14,6 +14,7 @@ addStyle(style);
  * @property {string} title   of its room, for this reader
  * @property {string} sender
  * @property {string} text
+ * @property {string} [files]  names the files that the message has beside its text
  */
 
 export class Quotes {
@@ -71,6 +72,12 @@ export class Quotes {
       head.append(" in ");
       Ask.add(head, "bdi", quote.title);
       Ask.add(link, "span", quote.text).dir = "auto";
+      if (quote.files) {
+        const files = Ask.add(link, "small", "");
+        Ask.add(files, "i", "", "icon i-paperclip");
+        files.append(" ");
+        Ask.add(files, "bdi", quote.files);
+      }
     }
     const old = body.querySelector(".linked");
     if (old?.isEqualNode(box)) return;

@@ -4,9 +4,10 @@ import { Completion } from "./completion.js";
 import { Directory } from "./directory.js";
 import { Emoji } from "./emoji.js";
 import { Finder } from "./finder.js";
-import { rare } from "./rare.js";
+import { rare, whenLoaded } from "./rare.js";
 import { early } from "./setup_leaving.js";
 import { links } from "./setup_links.js";
+import { actions, box } from "./setup_messages.js";
 import { Shortcuts } from "./shortcuts.js";
 
 /** Resolves to the reply, or to {} without a connection.
@@ -18,7 +19,10 @@ const request = (event, payload) => new Promise(resolve => {
 /** @param {string} href */
 const go = href => links.open(href);
 const directory = new Directory(request), { options } = new Completion(directory);
-new Shortcuts({ go, finder: new Finder({ directory, go, early }) });
+const finder = new Finder({ directory, go, early });
+new Shortcuts({ go, finder });
+actions.onForward = (line, link) => whenLoaded("forward",
+  (/** @type {typeof import("./rare_forward.js")} */ { Forward }) => new Forward(line, link, { finder, box }));
 Emoji.world = { store, person, request };
 
 // A field for people gets its picker when the user first enters it.

@@ -5,6 +5,7 @@ import { nodes } from "./connection.js";
 import { Lines } from "./lines.js";
 import { rare } from "./rare.js";
 import "./setup_announce.js";
+import { links } from "./setup_links.js";
 import { actions, boxes, messageBar, replyBox, uploads } from "./setup_messages.js";
 import { showTimes } from "./times.js";
 
@@ -30,11 +31,11 @@ hooks.beforeUpdate.push((from, to) => { if (from.matches(Lines.ALL)) showTimes(t
 
 // ---- links to messages ----
 
-const MESSAGE = /^\/[^/]+(\/thread)?\/\d{1,15}$/, origins = [location.origin, ...nodes];
+const MESSAGE = /^\/[^/]+(\/thread)?\/\d{1,15}$/;
 /** @param {ParentNode} [root] */
 const messageLinks = (root = document) => /** @type {HTMLAnchorElement[]} */ (
   [...root.querySelectorAll(`${Lines.LISTS} .body a[rel~=ugc]`)])
-  .filter(({ origin, pathname }) => origins.includes(origin) && MESSAGE.test(pathname));
+  .filter(link => MESSAGE.test(link.pathname) && (links.nodeOf(link) || nodes.includes(link.origin)));
 
 /** @param {number[]} numbers @returns {Promise<any>} */
 const requestQuotes = numbers => new Promise(resolve => {

@@ -98,12 +98,16 @@ static void add_quote(struct buf *out, const struct live *live, const struct eve
     json_add_text(out, "title", buf_slice(&text));
     buf_reset(&text);
     markup_preview(&text, &wording, accounts);
-    if (text.len == 0) file_names_add_summary(&text, message->files);
+    bool has_text = text.len > 0;
+    if (!has_text) file_names_add_summary(&text, message->files);
     if (text.len > QUOTED_MAX) {
         text.len = text_beginning(buf_slice(&text), QUOTED_MAX).len;
         markup_add(&text, "…");
     }
     json_add_text(out, "text", buf_slice(&text));
+    buf_reset(&text);
+    if (has_text) file_names_add_summary(&text, message->files);
+    if (text.len > 0) json_add_text(out, "files", buf_slice(&text));
     buf_add_char(out, '}');
 }
 

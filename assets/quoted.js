@@ -1,0 +1,42 @@
+// Turns a message on the page into the markup of a quote that mentions nobody.
+import { Lines } from "./lines.js";
+
+// Our markup has no escapes, but no name begins with this invisible character.
+const JOINER = "\u2060";
+const FENCE = "```";
+
+// An "@" is no mention in these, and they must stay usable.
+const ADDRESS = /(?:^|[\s(])https?:\/\/[a-z\d][a-z\d.:-]*\/[\w/.?=&%#@-]*|[a-z\d]@/;
+const CODE = /^```\n[^`]*\n```$|`[^`\n]+`/;
+
+/** @param {string} text @param {RegExp[]} kept  the parts to leave as they are */
+function withoutMentions(text, kept) {
+  const parts = new RegExp(`${kept.map(one => one.source).join("|")}|([@＠])`, "gim");
+  return text.replace(parts, (part, sign) => (sign ? sign + JOINER : part));
+}
+
+/** Returns a copy of the message in which code has its backticks again. @param {Element} line */
+function withBackticks(line) {
+  const copy = /** @type {Element} */ (line.cloneNode(true));
+  for (const code of copy.querySelectorAll("code")) {
+    const text = code.textContent ?? "";
+    code.textContent = code.closest("pre") ? `${FENCE}\n${text}\n${FENCE}` : `\`${text.trim()}\``;
+  }
+  return copy;
+}
+
+/** @param {Element} line @param {string} sender */
+export function quoted(line, sender) {
+  // Other backticks could pair with those around the code, and so uncover a mention in it.
+  const keepsCode = !(sender + Lines.text(line)).includes("`");
+  const text = `${sender} wrote:\n${Lines.text(keepsCode ? withBackticks(line) : line)}`;
+  let isInCode = false;
+  const rows = withoutMentions(text, keepsCode ? [CODE, ADDRESS] : [ADDRESS]).split("\n");
+  return rows
+    .map(row => {
+      const isFence = keepsCode && row === FENCE;
+      if (isFence) isInCode = !isInCode;
+      return isFence || isInCode ? row : `> ${row}`; // a quote cannot contain a block of code
+    })
+    .join("\n");
+}

@@ -1,0 +1,95 @@
+// Forwards a message: adds its link to the draft of another room. Only those who may read the
+// message see it quoted there (rare_quotes.js), unless the user chooses to copy its text.
+import style from "style-forward";
+import { addStyle } from "./add_style.js";
+import { Chooser } from "./chooser.js";
+import { Lines } from "./lines.js";
+import { Options } from "./options.js";
+import { People } from "./people.js";
+import { quoted } from "./quoted.js";
+/** @import { Box } from "./box.js" */
+/** @import { Destination, Finder } from "./finder.js" */
+
+addStyle(style);
+
+const { make } = Options;
+const PRIVATE = "This message is private. Only people who can read it here will see it there.";
+const COPIED = "Everybody there will be able to read the text. Files are not copied.";
+
+export class Forward {
+  /**
+   * Opens the dialog.
+   * @param {HTMLElement} line
+   * @param {string} link  to the message; that of a private room has its key, not its title
+   * @param {{finder: Finder, box: Box}} world
+   */
+  constructor(line, link, { finder, box }) {
+    this.line = line;
+    this.sender = Lines.sender(line);
+    this.link = link;
+    this.finder = finder;
+    this.box = box;
+    /** @type {Options<Destination>} */
+    this.options = new Options("forward-to", "Rooms and people", choice => this.choose(choice));
+    const name = People.haveAccounts ? "Forward to a room or a person" : "Forward to a room";
+    this.field = Chooser.field(this.options, name);
+    this.field.oninput = () => this.find();
+    this.refusal = make("p", { className: "refusal", role: "alert" });
+    this.copy = make("input", { type: "checkbox" });
+    /** @type {Promise<void> | undefined} until the server has answered */
+    this.finding = undefined;
+    const content = [Chooser.head(this.field), this.describe(), this.refusal, this.options.list];
+    this.dialog = Chooser.open("forward", "Forward", content, event => this.onKey(event));
+    finder.directory.found = {};
+    this.find();
+  }
+
+  /** Makes the part that shows the message, and who will see it. */
+  describe() {
+    const text = `${this.sender}: ${Lines.text(this.line)}`;
+    const part = make("div", {}, make("blockquote", { className: "excerpt", dir: "auto" }, text));
+    if (!new URL(this.link).pathname.startsWith("/~")) return part;
+    const readers = make("p", { id: "forward-readers", role: "status" }, PRIVATE);
+    this.field.setAttribute("aria-describedby", readers.id);
+    this.copy.onchange = () => readers.replaceChildren(this.copy.checked ? COPIED : PRIVATE);
+    part.append(readers, make("label", { className: "check" }, this.copy, "Copy the text too"));
+    return part;
+  }
+
+  find() {
+    const { finder, options } = this;
+    const text = this.field.value.trim().normalize("NFKC");
+    this.refusal.textContent = "";
+    options.show(finder.places(text));
+    const finding = finder.directory.find(text.replace(/^[#@]/, "")).then(() => {
+      if (finding !== this.finding) return;
+      this.finding = undefined;
+      options.show(finder.places(text), true);
+      if (!options.chosen) this.refusal.textContent = "Nothing with that name was found.";
+    });
+    this.finding = finding;
+  }
+
+  /** Returns true if it has used the key. @param {KeyboardEvent} event */
+  onKey(event) {
+    const { finding, options } = this;
+    if (event.target !== this.field && event.target !== this.copy) return false;
+    if (event.key !== "Enter" || !finding || options.isMoved) return options.onKey(event);
+    // The server may know a better match than the page.
+    finding.then(() => this.dialog.open && !this.finding && options.onKey(event));
+    return true;
+  }
+
+  /** @param {Destination} choice */
+  choose(choice) {
+    const [line = this.line] = Lines.find(Lines.number(this.line));
+    if (Lines.isRemoved(line)) {
+      this.refusal.textContent = "This message has been removed.";
+      return;
+    }
+    const text = this.copy.checked ? `${quoted(line, this.sender)}\n${this.link}` : this.link;
+    this.dialog.close();
+    this.box.addLines(new URL(choice.value, location.href).pathname, text);
+    this.finder.choose(choice);
+  }
+}
