@@ -3,10 +3,12 @@ import { Actions } from "./actions.js";
 import { fileUrls, outbox, person, say, store } from "./app.js";
 import { Box } from "./box.js";
 import { Chosen } from "./chosen.js";
+import { features } from "./commands.js";
 import { moves } from "./connection.js";
 import { LineKeys } from "./line_keys.js";
 import { MessageBar } from "./message_bar.js";
 import { Paste } from "./paste.js";
+import { whenLoaded } from "./rare.js";
 import { Reactions } from "./reactions.js";
 import { links } from "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
@@ -51,6 +53,14 @@ outbox.onSent = ({ id }, number) => {
   box.sent(id, number);
   for (const one of boxes) one.showAbout();
 };
+
+/** Returns false if this chat has no calls. @param {{box: Box}} typed */
+function startCall(typed) {
+  const pattern = document.getElementById("room-head")?.dataset.call;
+  return !!pattern && whenLoaded("call", (/** @type {typeof import("./rare_call.js")} */ { call }) => call(pattern, typed));
+}
+features["/call"] = features["/huddle"] = startCall;
+addEventListener("click", ({ target }) => { if (target instanceof Element && target.closest(".call")) startCall({ box }); });
 
 // A visitor's name is in each page's token, and tabs send each other's unsent messages. So a tab
 // with an earlier name loads the new one.

@@ -39,6 +39,12 @@ static void change(const struct call *call, uint64_t number, struct slice old)
         context_error(ctx, 422, "invalid_setting", "%s", errmsg.text);
         return;
     }
+    /* An older node would drop this setting with the next change that it takes. */
+    if (json_text(call->changes, "ui.call_url").len > 0 &&
+        ctx->thread->report->cluster.format < FORMAT_CALLS) {
+        rejection_respond(ctx, CHAT_NOT_YET);
+        return;
+    }
     struct command command = {.kind = EVENT_SETTINGS_SHARED, .text = buf_slice(&body)};
     submit(ctx->thread, &ctx->caller.principal, NULL,
            &(struct submission){.command = command, .on_outcome = on_outcome, .owner = ctx});

@@ -36,6 +36,7 @@ enum {
     FORMAT_TS = 5,           /* a message's ts does not depend on its number (ts.h) */
     FORMAT_SET_BACK = 5,     /* an event can set the time back after a wrong date */
     FORMAT_GROUPS = 5,       /* a text can mention the members of a room */
+    FORMAT_CALLS = 5,        /* the shared setting ui.call_url */
 
     DATA_FORMAT_NEWEST = 5
 };

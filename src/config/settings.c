@@ -9,6 +9,7 @@
 #include "base/ascii.h"
 #include "base/ip.h"
 #include "base/text.h"
+#include "chat/markup/url.h"
 #include "config/secret.h"
 
 /* ---- values ---- */
@@ -191,6 +192,24 @@ static const char *origin_problem(struct slice url)
     if (is_host(rest)) return NULL;
     if (!cut_port(rest, &host, &port) || !is_host(host)) return shape;
     return port_problem(port);
+}
+
+static const char *call_url_problem(struct slice url)
+{
+    struct slice path = url;
+    struct url link;
+    for (int slashes = 0; slashes < 3; slashes++)
+        slice_cut(&path, '/');
+    if (origin_problem(slice_first(url, url.len - path.len)) != NULL ||
+        !slice_contains(path, "{id}"))
+        return "must be a URL with {id} after its host, such as https://meet.example.com/{id}";
+    LOCAL_BUF(sample, CONFIG_CALL_URL_MAX);
+    buf_add(&sample, url);
+    memset(sample.at + slice_search(url, slice_of("{id}")), '0', strlen("{id}"));
+    if (slice_contains(buf_slice(&sample), "{")) return "may have only one placeholder, {id}";
+    if (!url_read(&link, buf_slice(&sample), 0, false) || !link.is_link || link.end < url.len)
+        return "would not be one link in a message: percent-encode its blanks and punctuation";
+    return NULL;
 }
 
 static const char *origins_problem(struct slice list)
@@ -555,6 +574,10 @@ const struct setting settings[] = {
      .sharing = SHARE_AT_START,
      .help = "A fixed offset from UTC that applies if ui.timezone is empty. Write it as +02:00, or "
              "in minutes as 120."},
+    {"ui", "call_url", "URL", TEXT_AT(ui.call_url), .check = call_url_problem,
+     .derived = "none: no calls", .sharing = SHARE_AT_ONCE,
+     .help = "The address of a new call at your video service, such as "
+             "https://meet.example.com/{id}. Each call gets a random name in place of {id}."},
     {"node", "hooks", "TEXT", TEXT_AT(node.hooks), .sharing = SHARE_AT_ONCE},
     {"accounts", "oidc_secret", "TEXT", TEXT_AT(accounts.oidc_secret), .sharing = SHARE_AT_ONCE},
 };

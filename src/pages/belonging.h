@@ -23,10 +23,12 @@ struct mark_switch {        /* Star or Mute */
 
 struct belonging_view { /* the template's fields; the texts are in the arena */
     struct my_room shown;
-    struct slice details; /* the path of the room's settings; empty in an open cluster */
-    struct slice members; /* the path of the panel with its members */
-    struct slice login;   /* the reader's */
-    struct slice search;  /* the path of the search in this room */
+    struct slice details;  /* the path of the room's settings; empty in an open cluster */
+    struct slice members;  /* the path of the panel with its members */
+    struct slice login;    /* the reader's */
+    struct slice search;   /* the path of the search in this room */
+    struct slice files;    /* the path of the search for its files */
+    struct slice call_url; /* the setting ui.call_url; empty: no calls */
     struct html description;
     struct slice start, placeholder, outsiders, unreached;
     struct slice absent;    /* the name of somebody in a direct conversation who cannot read it */

@@ -190,7 +190,9 @@ static void take_tail(struct web_thread *thread, struct room_msg *msg)
 
 static void use_config(struct web_thread *thread, const struct config *config)
 {
+    bool has_new_calls = strcmp(thread->config->ui.call_url, config->ui.call_url) != 0;
     thread->config = config;
+    if (has_new_calls) viewers_lists(thread->viewers);
     rate_close(&thread->ip_rate);
     rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
 }

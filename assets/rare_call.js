@@ -1,0 +1,51 @@
+// Starts a call at the service in the setting ui.call_url: sends a new link, and opens it.
+import { Ask } from "./ask.js";
+import { Lines } from "./lines.js";
+/** @import { Box } from "./box.js" */
+
+/** Whoever knows the id can join, so it has 128 random bits. Some services ignore case. */
+function newId() {
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  return Array.from(bytes, byte => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/**
+ * Asks first. The user confirms by following a real link, which no popup blocker stops.
+ * @param {string} pattern  a URL that contains "{id}"
+ * @param {object} call
+ * @param {Box} call.box            its room or thread gets the link
+ * @param {string} [call.rest]      what the call is about
+ * @param {() => void} [call.done]  called once the message is in the outbox
+ */
+export function call(pattern, { box, rest = "", done }) {
+  const url = pattern.replace("{id}", newId());
+  const { room, thread } = box;
+  if (!room) return;
+  const { host } = new URL(url);
+  Ask.show({
+    title: "Start a call?",
+    quote: rest,
+    text: `The call opens at ${host}, and its link is sent here. Anybody with the link can join.`,
+    yes: "Start call",
+  });
+  const button = /** @type {HTMLElement} */ (
+    document.querySelector(".ask:last-child .row > :last-child")
+  );
+  const link = Object.assign(document.createElement("a"), {
+    className: "btn",
+    textContent: button.textContent,
+    href: url,
+    target: "_blank",
+    rel: "noopener noreferrer",
+  });
+  link.onclick = link.onauxclick = event => {
+    if (event.button > 1) return;
+    box.outbox.add(room, `📞 Join the call: ${url}\n${rest}`.trim(), { thread });
+    done?.();
+    const log = Lines.scroller(box.lines);
+    log?.scrollTo({ top: log.scrollHeight });
+    link.closest("dialog")?.close();
+  };
+  button.replaceWith(link);
+  link.focus();
+}
