@@ -94,6 +94,9 @@ for (const type of ["phx:page-loading-stop", "popstate"]) {
   addEventListener(type, () => nextFrame(showLogSoon));
 }
 
+// The server forgets a page's activity when it opens another page. Rooms report it in `enter`.
+addEventListener("phx:page-loading-stop", () => log.log || reading.begin());
+
 hooks.start.push(showLog);
 hooks.joined.push(() => {
   reading.begin();

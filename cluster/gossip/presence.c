@@ -27,6 +27,7 @@ enum {
     TELL_EVERY_MS = 5000,  /* between two reports without a change */
     TYPING_MS = 5000,
     LINGER_MS = 5000, /* online after the last seat: for a reload, or a move to another node */
+    AWAY_MS = 5 * 60 * 1000, /* so that switching between windows changes nobody's page */
     NODE_EXPIRES_MS = 10 * 1000,
     HERE = 0, /* this node's id */
     ENTRY_MIN = 1 + 1 + 16 + 1
@@ -50,8 +51,9 @@ struct presence_room {
 
 struct person {
     struct sender_id sender_id;
-    size_t seats, active;
-    uint64_t left_ms;           /* when the last seat went */
+    size_t seats, active, active_in_rooms;
+    uint64_t away_ms; /* when they will be away, unless they are active; 0 = they are away */
+    uint64_t left_ms; /* when the last seat went */
     struct person *next, *prev; /* in `lingering` */
     UT_hash_handle hh;
 };
@@ -87,6 +89,7 @@ struct presence {
     size_t lingering_count;
     struct shared *online; /* see presence_online; NULL = it must be made again */
     uint64_t now_ms;       /* of the last presence_expire */
+    uint64_t away_ms;      /* nobody goes away before this time */
     struct seat *seats;
     struct teller *tellers;
     uint64_t version;
@@ -161,6 +164,21 @@ static void forget_persons(struct presence *presence, uint64_t now_ms)
         HASH_DEL(presence->persons, person);
         mem_free(person);
         outdate_online(presence);
+    }
+}
+
+static void mark_away(struct presence *presence, uint64_t now_ms)
+{
+    if (now_ms < presence->away_ms) return;
+    presence->away_ms = now_ms + AWAY_MS;
+    for (struct person *person = presence->persons; person != NULL; person = person->hh.next) {
+        if (person->active > 0 || person->away_ms == 0) continue;
+        if (person->away_ms <= now_ms) {
+            person->away_ms = 0;
+            outdate_online(presence);
+        } else if (person->away_ms < presence->away_ms) {
+            presence->away_ms = person->away_ms;
+        }
     }
 }
 
@@ -244,6 +262,11 @@ static void set_active(struct presence *presence, struct seat *seat, bool is_act
     HASH_FIND(hh, presence->persons, id, sizeof *id, person);
     assert(person != NULL);
     person->active = is_active ? person->active + 1 : person->active - 1;
+    if (seat->key.room->name_len > 0)
+        person->active_in_rooms =
+            is_active ? person->active_in_rooms + 1 : person->active_in_rooms - 1;
+    if (person->away_ms == 0) outdate_online(presence);
+    person->away_ms = presence->now_ms + AWAY_MS;
     seat->is_active = is_active;
     if (seat->key.node == HERE) presence->is_changed = true;
 }
@@ -469,6 +492,7 @@ void presence_expire(struct presence *presence, uint64_t now_ms)
     struct teller *teller, *next_teller;
     presence->now_ms = now_ms;
     forget_persons(presence, now_ms);
+    mark_away(presence, now_ms);
     /* This runs twenty times a second, so walk through the seats only if somebody is typing. */
     struct seat *seat = presence->typing_here == 0 ? NULL : presence->seats;
     for (; seat != NULL; seat = seat->hh.next) {
@@ -533,7 +557,7 @@ size_t presence_list_active(const struct presence *presence, struct sender_id *o
 {
     size_t count = 0;
     for (const struct person *person = presence->persons; person != NULL; person = person->hh.next)
-        if (person->active > 0) out[count++] = person->sender_id;
+        if (person->active_in_rooms > 0) out[count++] = person->sender_id;
     return count;
 }
 
@@ -549,7 +573,7 @@ struct shared *presence_online(struct presence *presence)
     presence->online = shared_new(HASH_COUNT(presence->persons) * sizeof(struct online_person));
     struct online_person *all = (void *)presence->online->bytes;
     for (const struct person *person = presence->persons; person != NULL; person = person->hh.next)
-        all[count++] = (struct online_person){person->sender_id, .is_away = false};
+        all[count++] = (struct online_person){person->sender_id, .is_away = person->away_ms == 0};
     qsort(all, count, sizeof *all, id_compare);
     return shared_ref(presence->online);
 }

@@ -222,6 +222,42 @@ static size_t online_there(struct pair *pair, uint64_t now_ms)
     return count;
 }
 
+static bool is_away_there(struct pair *pair, uint64_t now_ms)
+{
+    (void)tell(pair, now_ms);
+    assert_int_equal(online_there(pair, now_ms), 1);
+    struct shared *online = presence_online(pair->there);
+    bool is_away = ((const struct online_person *)(const void *)online->bytes)->is_away;
+    shared_unref(online);
+    return is_away;
+}
+
+static void people_are_away_five_minutes_after_their_last_activity(void **state)
+{
+    struct pair *pair = *state;
+    struct slice home = slice_of("");
+    struct sender_id active;
+    presence_enter(pair->here, home, &ann, slice_of("Ann"));
+    assert_true(is_away_there(pair, 1000));
+    presence_active(pair->here, home, &ann, true);
+    assert_false(is_away_there(pair, 2000));
+    assert_int_equal(presence_list_active(pair->there, &active), 0);
+    struct shared *before = presence_online(pair->there);
+    assert_false(is_away_there(pair, 900000));
+    assert_false(is_away_there(pair, 1000000));
+    presence_active(pair->here, home, &ann, false);
+    assert_false(is_away_there(pair, 1001000));
+    assert_false(is_away_there(pair, 1299000));
+    /* No page has had to look at the list again. */
+    struct shared *after = presence_online(pair->there);
+    assert_ptr_equal(before, after);
+    shared_unref(before);
+    shared_unref(after);
+    assert_true(is_away_there(pair, 1301000));
+    presence_active(pair->here, home, &ann, true);
+    assert_false(is_away_there(pair, 1302000));
+}
+
 static void people_are_online_without_a_room_and_for_five_seconds_more(void **state)
 {
     struct pair *pair = *state;
@@ -289,6 +325,7 @@ int main(void)
         TEST(typing_ends_with_the_message),
         TEST(a_change_is_told_soon_unless_many_are_here),
         TEST(the_version_moves_only_when_something_can_be_seen),
+        TEST(people_are_away_five_minutes_after_their_last_activity),
         TEST(people_are_online_without_a_room_and_for_five_seconds_more),
         TEST(damaged_tellings_are_refused_and_change_nothing),
         TEST(at_most_so_many_are_told),
