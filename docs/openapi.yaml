@@ -1226,6 +1226,29 @@ paths:
                 text: {type: string}
                 expires_in: {type: integer, description: 'Seconds, up to 366 days. 0 or absent: never'}
       responses: *account
+  /api/me/pause:
+    put:
+      tags: [Accounts]
+      operationId: pauseNotifications
+      summary: Pause notifications on all your devices
+      description: It replaces an earlier pause. Everybody can see when it ends. Needs data format 5.
+      security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [expires_in]
+              properties:
+                expires_in: {type: integer, minimum: 1, description: 'Seconds, up to 366 days'}
+      responses: *account
+    delete:
+      tags: [Accounts]
+      operationId: resumeNotifications
+      summary: End your pause
+      description: Needs data format 5.
+      security: *person
+      responses: *account
   /api/me/unread:
     get:
       tags: [Accounts]
@@ -1253,7 +1276,7 @@ paths:
       tags: [Accounts]
       operationId: setNotifications
       summary: Change some of them, for all your devices
-      description: Send `quiet_from` and `quiet_until` together. Errors are 422 `invalid_time` and `invalid_time_zone`.
+      description: Send `quiet_from` and `quiet_until` together. Errors are 422 `invalid_time`, `invalid_day` and `invalid_time_zone`.
       security: *person
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Notifications'}}}}
       responses: *choices
@@ -2302,6 +2325,7 @@ components:
         picture: {type: string, description: The path of their picture}
         status: {type: string, description: Absent once it has expired}
         status_expires_at: *time
+        paused_until: {type: string, format: date-time, description: Absent unless their notifications are paused}
         signed_in_at: {type: string, format: date-time, description: When the last session began}
         reset_at: {type: string, format: date-time, description: When the last reset link was made}
         bots: {type: array, items: *text, description: 'After a deactivation: the bots whose tokens this person made'}
@@ -2326,7 +2350,13 @@ components:
       properties:
         quiet_from: {type: string, pattern: &clock '^([0-2][0-9]:[0-5][0-9])?$', description: 'Start of the quiet hours, or empty', example: '22:00'}
         quiet_until: {type: string, pattern: *clock, description: 'Their end, or empty', example: '07:00'}
-        time_zone: {type: string, description: Of the quiet hours, example: Europe/Oslo}
+        quiet_days:
+          type: array
+          items: {type: string, enum: [mon, tue, wed, thu, fri, sat, sun]}
+          description: |
+            Days that are quiet from midnight to midnight. Send `[]` to have none; responses then
+            lack this field. Needs data format 5.
+        time_zone: {type: string, description: Of the quiet hours and days, example: Europe/Oslo}
         show_text: {type: boolean, description: Notifications show the text of the message}
     Push:
       type: object

@@ -5,6 +5,8 @@
 #include "config/config.h"
 #include "push/crypto.h"
 
+enum { PAUSE_MAX_S = 366 * 24 * 60 * 60 };
+
 static const char push_is_off[] =
     "Push notifications are off on this server. They need an https address in http.public_url or "
     "the setting push.contact, and a list in push.hosts.";
@@ -38,6 +40,29 @@ static bool take_zone(struct task *task, char name[ZONE_NAME_MAX])
     return true;
 }
 
+/* A form sends an empty list, and a checkbox for each day. */
+static bool take_days(struct task *task)
+{
+    uint32_t days = 0;
+    if (!params_has(&task->params, "quiet_days")) return true;
+    for (struct slice rest = task_field(task, "quiet_days"); rest.len > 0;) {
+        struct slice name = slice_cut(&rest, '\n');
+        unsigned day = 0;
+        while (day < WEEK_DAYS && !slice_is(name, day_names[day]))
+            day++;
+        if (day == WEEK_DAYS)
+            return task_fail(task, 422, "invalid_day", "quiet_days",
+                             "A quiet day is mon, tue, wed, thu, fri, sat or sun.");
+        days |= 1u << day;
+    }
+    for (unsigned day = 0; day < WEEK_DAYS; day++)
+        if (params_flag(&task->params, day_names[day])) days |= 1u << day;
+    if (task->tables.format < event_kinds[EVENT_QUIET_DAYS_SET].format)
+        return days == 0 || task_reject(task, CHAT_NOT_YET);
+    task_add(task, EVENT_QUIET_DAYS_SET)->body.days = days;
+    return true;
+}
+
 static void plan_choices(struct task *task)
 {
     struct notify_choices choices = accounts_find(task->tables.accounts, &task->account)->choices;
@@ -56,11 +81,23 @@ static void plan_choices(struct task *task)
                   "Quiet hours must end at another time than they start.");
         return;
     }
+    if (!take_days(task)) return;
     if (params_has(&task->params, "show_text"))
         choices.hides_text = !params_flag(&task->params, "show_text");
     LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     notify_choices_add(&body, &choices);
     task_add(task, EVENT_NOTIFICATIONS_SET)->body.text = arena_keep(&task->texts, buf_slice(&body));
+}
+
+static void plan_pause(struct task *task)
+{
+    int64_t seconds = (int64_t)params_number(&task->params, "expires_in", 0);
+    task_add(task, EVENT_PAUSE_SET)->body.ends_ms = task->tables.directory.now_ms + 1000 * seconds;
+}
+
+static void plan_resume(struct task *task)
+{
+    task_add(task, EVENT_PAUSE_SET)->body.ends_ms = 0;
 }
 
 /* ---- the device ---- */
@@ -156,11 +193,21 @@ static void plan_test(struct task *task)
         task_fail(task, 409, "not_subscribed", NULL, "Turn on notifications on this device first.");
 }
 
+#define DAY_FIELD(name) name, .type = FIELD_FLAG, .is_form_only = true
+
 const struct action action_set_notifications = {
     .access = ACTION_PERSON,
     .fields = FIELDS({.name = "quiet_from"}, {.name = "quiet_until"}, {.name = "time_zone"},
-                     {"show_text", .type = FIELD_FLAG}),
+                     {"show_text", .type = FIELD_FLAG}, {"quiet_days", .type = FIELD_LIST},
+                     {DAY_FIELD("mon")}, {DAY_FIELD("tue")}, {DAY_FIELD("wed")}, {DAY_FIELD("thu")},
+                     {DAY_FIELD("fri")}, {DAY_FIELD("sat")}, {DAY_FIELD("sun")}),
     .plan = plan_choices};
+const struct action action_pause = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS(
+        {"expires_in", .type = FIELD_NUMBER, .is_required = true, .least = 1, .most = PAUSE_MAX_S}),
+    .plan = plan_pause};
+const struct action action_resume = {.access = ACTION_PERSON, .plan = plan_resume};
 const struct action action_prepare_push = {.access = ACTION_PERSON, .plan = plan_prepare};
 const struct action action_subscribe = {.access = ACTION_PERSON,
                                         .fields = FIELDS({.name = "endpoint"}, {.name = "p256dh"},

@@ -139,6 +139,8 @@
     X(ROUTE_RENAME, "/api/me", ROUTE_PATCHES, FOR_ACCOUNTS, action_rename, reply_account)         \
     X(ROUTE_SET_STATUS, "/api/me/status", ROUTE_PUTS, FOR_ACCOUNTS, action_set_status,            \
       reply_account)                                                                              \
+    X(ROUTE_PAUSE, "/api/me/pause", ROUTE_PUTS, FOR_ACCOUNTS, action_pause, reply_account)        \
+    X(ROUTE_RESUME, "/api/me/pause", ROUTE_DELETES, FOR_ACCOUNTS, action_resume, reply_account)   \
     X(ROUTE_MY_PASSWORD, "/api/me/password", ROUTE_WRITES, FOR_ACCOUNTS, action_change_password,  \
       reply_account)                                                                              \
     X(ROUTE_MAKE_TOKEN, "/api/me/token", ROUTE_WRITES, FOR_ACCOUNTS, action_make_token,           \

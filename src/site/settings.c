@@ -17,11 +17,18 @@ struct settings_reset {
     struct html when;
 };
 
+struct settings_day {
+    const char *name, *label;
+    bool is_quiet;
+};
+
 struct settings_page {
     struct form_view f;
     struct slice login, name, password, new_password;
     struct html token_when;
     struct slice quiet_from, quiet_until, time_zone;
+    struct settings_day days[WEEK_DAYS];
+    size_t days_count;
     struct slice status;
     uint64_t status_s; /* until it expires, or 0 */
     struct html picture;
@@ -119,9 +126,18 @@ static struct slice time_of_day(struct form_page *page, unsigned minutes)
 }
 
 static void fill_notifications(struct form_page *page, struct settings_page *view,
-                               const struct notify_choices *choices)
+                               const struct account *account)
 {
+    static const char *const labels[] = {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"};
+    const struct notify_choices *choices = &account->choices;
     const struct task *task = page->task;
+    bool has_failed =
+        task != NULL && task->action == &action_set_notifications && task->outcome.status != 0;
+    for (unsigned day = 0; day < WEEK_DAYS; day++)
+        view->days[view->days_count++] =
+            (struct settings_day){day_names[day], labels[day],
+                                  has_failed ? params_flag(&task->params, day_names[day])
+                                             : (account->quiet_days & 1u << day) != 0};
     view->has_push = config_has_push(page->ctx->thread->config);
     view->time_zone = slice_from(choices->zone);
     view->hides_text = choices->hides_text;
@@ -129,7 +145,7 @@ static void fill_notifications(struct form_page *page, struct settings_page *vie
         view->quiet_from = time_of_day(page, choices->quiet_from);
         view->quiet_until = time_of_day(page, choices->quiet_until);
     }
-    if (task != NULL && task->action == &action_set_notifications && task->outcome.status != 0) {
+    if (has_failed) {
         view->quiet_from = task_field(task, "quiet_from");
         view->quiet_until = task_field(task, "quiet_until");
         view->time_zone = task_field(task, "time_zone");
@@ -141,8 +157,9 @@ static void fill_notifications(struct form_page *page, struct settings_page *vie
 static bool is_signing_out(const struct form_page *page)
 {
     return page->task != NULL && page->task->action == &action_end_session &&
-           params_number(&page->task->params, "id", UINT64_MAX) ==
-               page->ctx->caller.credential.number &&
+           (slice_is(task_field(page->task, "id"), "current") ||
+            params_number(&page->task->params, "id", UINT64_MAX) ==
+                page->ctx->caller.credential.number) &&
            (page->task->outcome.status == 0 || page->task->outcome.status >= 500);
 }
 
@@ -184,7 +201,7 @@ static void show(struct form_page *page)
     fill_sessions(page, &view, account);
     fill_status(page, &view, account);
     fill_picture(page, &view, account);
-    fill_notifications(page, &view, &account->choices);
+    fill_notifications(page, &view, account);
     fill_typed(page, &view);
     form_page_render(page, &settings_template, &view);
     form_page_respond_settings(page);

@@ -368,6 +368,8 @@ describe('a cluster answers as described', () => {
     await kari('PUT /api/me/picture', 200, { body: { upload: (await uploadFile(one, 'me.png', png(8, 8), session)).upload } });
     await kari('DELETE /api/me/picture', 200);
     await kari('PUT /api/me/status', 200, { body: { text: 'At lunch', expires_in: 60 } });
+    await kari('PUT /api/me/pause', 200, { body: { expires_in: 60 } });
+    await kari('DELETE /api/me/pause', 200);
     await operator('DELETE /api/accounts/{login}/picture', 200);
     await kari('POST /api/me/token', 201);
     await kari('DELETE /api/me/token', 200);
@@ -434,7 +436,7 @@ describe('a cluster answers as described', () => {
     const kari = as(await addPerson(team, 'kari')), operator = as(team.token()), button = 'POST /api/me/push/test';
     const { session } = JSON.parse(await kari('GET /api/me/push', 200));
     await kari('GET /api/me/notifications', 200);
-    await kari('PATCH /api/me/notifications', 200, { body: { quiet_from: '22:00', quiet_until: '07:00', time_zone: 'Europe/Oslo', show_text: false } });
+    await kari('PATCH /api/me/notifications', 200, { body: { quiet_from: '22:00', quiet_until: '07:00', quiet_days: ['sun'], time_zone: 'Europe/Oslo', show_text: false } });
     const device = service.subscribe(JSON.parse(await kari('POST /api/me/push', 200)).key);
     await kari(button, 409);
     await kari('PUT /api/me/push', 200, { body: { ...device.subscription, origin: one.url } });

@@ -291,6 +291,20 @@ describe('pushes', { concurrency: true }, () => {
     assert.doesNotMatch(text, /classified/);
   });
 
+  test('a pause and a quiet day stop pushes, and a pause ends by itself', limit, async () => {
+    const una = await person('una'), call = (what, body) => must(node, what, una.token, body);
+    await call('PUT /api/me/pause', { expires_in: 3600 });
+    await mention(una);
+    await assertPushed(una.device, []);
+    await call('PATCH /api/me/notifications', { quiet_days: 'mon tue wed thu fri sat sun'.split(' ') });
+    await call('PUT /api/me/pause', { expires_in: 1 });
+    await until('the pause is over', async () => !(await call('GET /api/me')).paused_until);
+    await mention(una);
+    await assertPushed(una.device, []);
+    await call('PATCH /api/me/notifications', { quiet_days: [] });
+    await assertPushed(una.device, [await mention(una)]);
+  });
+
   async function becomeActive(login) {
     const reader = await person(login), page = await openPage(await new Guest(node).signIn(login), '/lobby');
     await page.look({ active: true });

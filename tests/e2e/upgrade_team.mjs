@@ -234,6 +234,13 @@ function rollingUpgrade(release, oldFormat) {
     await change(two, undefined);
   });
 
+  test('a pause and quiet days wait, but the other choices are saved', limit, async () => {
+    const eve = await signIn(two, 'eve'), choose = 'PATCH /api/me/notifications';
+    for (const [what, body] of [['PUT /api/me/pause', { expires_in: 60 }], [choose, { quiet_days: ['sun'] }]])
+      assert.equal((await ask(two, what, eve, body)).value.error, 'not_yet');
+    await must(two, choose, eve, { quiet_days: [] });
+  });
+
   if (oldFormat === 3) test('the sign-in rule and second factors wait', limit, async () => {
     const { status, value } = await ask(two, 'POST /api/sign-in-rule', cluster.token(), { rule: 'second-factor', confirm: true });
     assert.deepEqual([status, value.error], [409, 'not_yet']);

@@ -178,6 +178,25 @@ static void quiet_hours_follow_the_local_clock(void **state)
     zones_free(zones);
 }
 
+static void quiet_days_join_the_nights_around_them(void **state)
+{
+    /* Friday, 27 March 2026. Oslo's summer time begins on that Sunday. */
+    const int64_t hour = DAY_IN_MS / 24, friday = 20539 * DAY_IN_MS;
+    struct account account = {.choices.zone = "Europe/Oslo", .quiet_days = 1 << 5 | 1 << 6};
+    struct zones *zones;
+    (void)state;
+    assert_int_equal(zones_load(&zones, NULL, NULL), 0);
+    for (int at = 0; at < 7 * 24; at++)
+        assert_int_equal(account_is_quiet(&account, zones, friday + at * hour),
+                         at >= 23 && at < 48 + 22);
+    account.choices.quiet_from = 22 * 60;
+    account.choices.quiet_until = 7 * 60;
+    for (int at = 12; at < 72 + 12; at++)
+        assert_int_equal(account_is_quiet(&account, zones, friday + at * hour),
+                         at >= 21 && at < 72 + 5);
+    zones_free(zones);
+}
+
 static uint64_t subscribe(struct fixture *fixture, unsigned person, uint64_t session)
 {
     return must_act(fixture, person, EVENT_PUSH_SUBSCRIBED, person, subscription_body(session));
@@ -231,6 +250,7 @@ int main(void)
         cmocka_unit_test(settings_are_checked),
         cmocka_unit_test(attempts_go_on_for_most_of_the_hour),
         cmocka_unit_test(quiet_hours_follow_the_local_clock),
+        cmocka_unit_test(quiet_days_join_the_nights_around_them),
         STORE_TEST(a_subscription_belongs_to_one_session),
         STORE_TEST(the_first_key_stays),
     };

@@ -35,6 +35,8 @@ static void add_person(struct buf *out, const struct account *account)
     if (status.len > 0) json_add_text(out, "status", status);
     if (status.len > 0 && account->status_ends_ms != 0)
         json_add_time(out, "status_expires_at", account->status_ends_ms);
+    if (account_is_paused(account, clock_wall_ms()))
+        json_add_time(out, "paused_until", account->paused_until_ms);
     if (account->signed_in_ms != 0) json_add_time(out, "signed_in_at", account->signed_in_ms);
     if (account_is_unclaimed(account)) json_add_bool(out, "unclaimed", true);
     if (account->reset_ms != 0) json_add_time(out, "reset_at", account->reset_ms);
