@@ -8,12 +8,17 @@
 #include "pages/sidebar.h"
 #include "pages/when.h"
 
-enum { TEXT_MAX = 1024 };
+enum { TEXT_MAX = 1024, MINUTE_MS = 60 * 1000 };
+
+static enum person_state presence_of(const struct live_host *host, const struct sender_id *id)
+{
+    const struct page_host *own = page_host(host);
+    return own->state_of == NULL ? PERSON_OFFLINE : own->state_of(own->owner, id);
+}
 
 bool person_is_online(const struct live_host *host, const struct sender_id *id)
 {
-    const struct page_host *own = page_host(host);
-    return own->state_of != NULL && own->state_of(own->owner, id) == PERSON_ONLINE;
+    return presence_of(host, id) == PERSON_ONLINE;
 }
 
 void person_add_face(struct buf *out, const struct live_host *host, const struct account *account)
@@ -47,28 +52,67 @@ const struct account *person_find(const struct accounts *accounts, const struct 
     return account_is_person(found) || account_is_bot(found) ? found : NULL;
 }
 
-static const char *state_of(const struct account *account, const struct live_host *host)
+static const char *state_of(const struct account *account, enum person_state presence)
 {
+    static const char *const names[] = {"Offline", "Away", "Online"};
     if (!account->is_active) return account_is_bot(account) ? "Removed bot" : "Deactivated";
     if (account_is_bot(account))
         return bot_marks_scope(account) == SCOPE_WRITE ? "Bot that cannot read" : "Bot";
-    return person_is_online(host, &account->id) ? "Online" : "Offline";
+    return names[presence];
+}
+
+static void refresh_at(const struct live *live, int64_t at_ms)
+{
+    const struct page_host *host = page_host(live->host);
+    if (host->refresh_at != NULL) host->refresh_at(host->owner, live, at_ms);
+}
+
+static struct slice show_status(const struct live *live, const struct account *person)
+{
+    struct slice status = account_status(person, live_wall_ms(live));
+    if (status.len > 0 && person->status_ends_ms != 0) refresh_at(live, person->status_ends_ms);
+    return status;
+}
+
+static struct slice show_pause(const struct live *live, const struct account *person,
+                               struct arena *arena)
+{
+    if (!account_is_paused(person, live_wall_ms(live))) return slice_of("");
+    LOCAL_BUF(text, TEXT_MAX);
+    when_add_html(&text, WHEN_RECENT, person->paused_until_ms, live_wall_ms(live), live->zone);
+    refresh_at(live, person->paused_until_ms);
+    return arena_move(arena, &text);
+}
+
+void person_fill_menu(struct own_menu *menu, const struct live *live, const struct account *reader,
+                      struct arena *arena)
+{
+    const struct credential *session = account_credential(reader, live->session->number);
+    *menu = (struct own_menu){.status = show_status(live, reader),
+                              .status_ends_ms = (uint64_t)reader->status_ends_ms,
+                              .paused_until.text = show_pause(live, reader, arena),
+                              .is_by_proxy = session != NULL && session->way == WAY_PROXY};
 }
 
 void person_fill_card(struct person_card *card, const struct live *live, const struct sender_id *id,
-                      struct arena *arena)
+                      enum person_place place, struct arena *arena)
 {
     const struct account *person = id == NULL ? NULL : accounts_find(page_accounts(live->host), id);
     struct zone zone;
     *card = (struct person_card){.state = NULL};
+    struct shown_person *shown = &live->reader->shown[place];
+    *shown = (struct shown_person){.state = PERSON_OFFLINE};
     if (person == NULL || page_account(live) == NULL) return;
+    *shown = (struct shown_person){*id, presence_of(live->host, id)};
     LOCAL_BUF(text, TEXT_MAX);
     person_add_face(&text, live->host, person);
     *card = (struct person_card){.face.text = arena_move(arena, &text),
                                  .name = account_name(person),
                                  .login = slice_from(person->login),
-                                 .status = account_status(person, live_wall_ms(live)),
-                                 .state = state_of(person, live->host),
+                                 .status = show_status(live, person),
+                                 .paused_until.text = show_pause(live, person, arena),
+                                 .state = state_of(person, shown->state),
+                                 .has_namesake = accounts_has_twin(page_accounts(live->host), id),
                                  .is_admin = person->role == ROLE_ADMIN,
                                  .is_own = person == page_account(live),
                                  .may_message = person->is_active};
@@ -79,10 +123,28 @@ void person_fill_card(struct person_card *card, const struct live *live, const s
     buf_reset(&text);
     if (!person->is_active || account_is_bot(person)) return;
     if (!zones_find(live->host->zones, slice_from(person->choices.zone), &zone)) return;
+    refresh_at(live, (live_wall_ms(live) / MINUTE_MS + 1) * MINUTE_MS);
     when_add_time(&text, live_wall_ms(live), zone);
     card->local_time = arena_move(arena, &text);
     clock_add_rfc3339(&text, zone_wall_ms(zone, live_wall_ms(live)), 0);
     card->local_date = slice_first(arena_move(arena, &text), strlen("2026-12-28T14:05"));
+}
+
+bool person_has_new_state(const struct live *live)
+{
+    const struct shown_person *shown = live->reader->shown;
+    for (size_t i = 0; i < PERSON_PLACES && live->route->room_len > 0; i++)
+        if (!sender_id_equal(&shown[i].id, &(struct sender_id){{0}}) &&
+            shown[i].state != presence_of(live->host, &shown[i].id))
+            return true;
+    return false;
+}
+
+bool person_is_shown(const struct live *live, const struct id_list *people)
+{
+    for (size_t i = 0; i < PERSON_PLACES && live->route->room_len > 0; i++)
+        if (id_list_has(people, &live->reader->shown[i].id)) return true;
+    return false;
 }
 
 bool person_has_new_zone(const struct live *live)
@@ -90,7 +152,8 @@ bool person_has_new_zone(const struct live *live)
     const struct account *account = page_account(live);
     struct zone known = {.rules = NULL};
     if (account == NULL || live->state == LIVE_DEAD || live->reader->has_told_zone ||
-        live->zone.rules == NULL || account->choices.quiet_from != account->choices.quiet_until)
+        live->zone.rules == NULL || account->choices.quiet_from != account->choices.quiet_until ||
+        account->quiet_days != 0)
         return false;
     const char *name = account->choices.zone[0] == '\0' ? "UTC" : account->choices.zone;
     (void)zones_find(live->host->zones, slice_from(name), &known);

@@ -1,19 +1,28 @@
 /* A person on a page: their face, whether they are online, and their card.
  *
- * Somebody is online while they have any page open. That says nothing about their rooms.
+ * Somebody who has any page open is online, or away if they have not used one for some minutes.
+ * That says nothing about their rooms.
  */
 #pragma once
 #include "live/render.h"
 #include "pages/page.h"
 
-/* The template's fields: person_card.heex. */
+/* The template's fields: person_card.heex, and the head of a direct conversation. */
 struct person_card {
     struct html face;
+    struct html paused_until; /* empty without a pause */
     struct slice name, login, status, local_time;
     struct slice local_date; /* without a zone, so that a script formats it as it is */
     struct slice mark;       /* an erased person has no login */
     const char *state;       /* such as "Online" or "Bot"; NULL if no card is open */
-    bool is_admin, is_own, may_message;
+    bool is_admin, is_own, may_message, has_namesake;
+};
+
+struct own_menu { /* the template's fields for the menu at the reader's name: assets/rare_me.js */
+    struct slice status;
+    uint64_t status_ends_ms;  /* 0 = never */
+    struct html paused_until; /* empty without a pause */
+    bool is_by_proxy;         /* only the proxy can sign the reader out */
 };
 
 bool person_is_online(const struct live_host *host, const struct sender_id *id);
@@ -24,12 +33,17 @@ const struct account *person_find_login(const struct accounts *accounts, struct 
 /* Finds a person or bot by the field "login", or by "mark" (side_add_mark). May return NULL. */
 const struct account *person_find(const struct accounts *accounts, const struct params *params);
 
-/* `id` may be NULL. */
+/* Both have the page refreshed when time outdates what they fill in. `id` may be NULL. */
 void person_fill_card(struct person_card *card, const struct live *live, const struct sender_id *id,
+                      enum person_place place, struct arena *arena);
+void person_fill_menu(struct own_menu *menu, const struct live *live, const struct account *reader,
                       struct arena *arena);
+/* These are about the people of the page's last person_fill_card in each place. */
+bool person_has_new_state(const struct live *live);
+bool person_is_shown(const struct live *live, const struct id_list *people);
 
 /* A card's local time needs its person's time zone. That follows their browser, unless they have
- * quiet hours, which would move with it. It does so once for each join, because two browsers in
+ * quiet times, which would move with it. It does so once for each join, because two browsers in
  * different zones would else correct each other for ever. */
 bool person_has_new_zone(const struct live *live);
 /* Handles the event "zone". */

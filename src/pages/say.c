@@ -238,6 +238,8 @@ static const struct {
     {"picture", &action_set_picture},
     {"drop-picture", &action_drop_picture},
     {"notifications", &action_set_notifications},
+    {"pause", &action_pause},
+    {"resume", &action_resume},
     {"end-session", &action_end_session},
     {"end-token", &action_end_token},
     {"change", &action_change_room},
@@ -248,7 +250,8 @@ static void on_form(struct live_event *event)
 {
     struct page_route route;
     LOCAL_PARAMS(params);
-    struct deed deed = {.room = slice_of(""), .params = &params};
+    struct deed deed = {
+        .room = slice_of(""), .params = &params, .session = event->channel->session->number};
     if (user_of(event->channel) == NULL || page_socket_of(event->channel)->is_provisional) return;
     params_read_json(&params, json_get(event->payload, "fields"));
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++)
@@ -416,9 +419,9 @@ static void on_look(struct live_event *event)
     const struct json *payload = event->payload;
     struct page_info info = {.number = say_number(payload, "number"),
                              .is_away = json_flag(payload, "away")};
-    if (event->live == NULL || event->live->route->room_len == 0) return;
+    if (event->live == NULL) return;
     if (host->active != NULL) host->active(host->owner, event->live, json_flag(payload, "active"));
-    live_inform(event->live, PAGE_LOOKED, &info);
+    if (event->live->route->room_len > 0) live_inform(event->live, PAGE_LOOKED, &info);
 }
 
 /* {"rooms":["/lobby","/ops"]} */

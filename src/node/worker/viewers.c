@@ -17,6 +17,7 @@
 #include "node/worker/sessions.h"
 #include "node/worker/summaries.h"
 #include "pages/pages.h"
+#include "pages/person.h"
 #include "pages/visitor.h"
 
 struct viewer {
@@ -30,6 +31,8 @@ struct viewer {
     bool is_present;          /* the domain thread counts this person as present */
     bool is_active;           /* and as active */
     struct later *wake;       /* the timer of host_wake, or NULL */
+    struct later *refresh;    /* the timer of host_refresh_at, or NULL */
+    int64_t refresh_ms;       /* its wall time */
     uint64_t typed_ms;        /* when the last PRESENCE_TYPING was sent; 0 = never */
     struct sender_id present; /* the id that was sent with PRESENCE_ENTER */
     struct reading reading;
@@ -71,6 +74,7 @@ enum {
     CHECKS_PER_TURN = 256, /* views that are checked for news, or for a notice, in one turn */
     PAGES_PER_REST = 1000, /* for each such number of views, counts skip one report */
     RESTS_MAX = 2,
+    REFRESH_MAX_MS = 60 * 60 * 1000, /* the page then asks for the rest of its time */
     NOTICES_MAX = 1024,   /* events that wait; if more come, the oldest are sent at once */
     TYPING_EVERY_MS = 500 /* between two reports to the domain thread that a person is typing */
 };
@@ -238,7 +242,8 @@ static void send_lists(struct viewers *viewers)
         summaries_follow(&viewers->summaries, &viewer->watcher, false);
         if (has_other_news(viewer)) page_markers_refresh(&viewers->markers, &viewer->reading);
         bool has_news = viewer->online != viewers->online;
-        if (has_news && viewer->live->route->panel == PANEL_MEMBERS)
+        if (has_news &&
+            (viewer->live->route->panel == PANEL_MEMBERS || person_has_new_state(viewer->live)))
             page_markers_refresh(&viewers->markers, &viewer->reading);
         else if (has_news && visitor_has_new_dots(viewer->live))
             page_markers_recount(&viewers->markers, &viewer->reading);
@@ -349,6 +354,7 @@ static void host_close(void *owner, struct live *live)
         viewers->queued_count--;
     }
     cancel_wake(viewer);
+    if (viewer->refresh != NULL) background_cancel(viewer->refresh);
     summaries_remove(&viewers->summaries, &viewer->watcher);
     page_markers_remove(&viewers->markers, &viewer->reading);
     rooms_leave(viewers->thread->rooms, &viewer->waiter);
@@ -377,6 +383,26 @@ static void host_wake(void *owner, struct live *live, uint32_t ms)
     struct viewer *viewer = live->host_data;
     cancel_wake(viewer); /* each view has only one timer, so browsers cannot pile them up */
     viewer->wake = background_later(thread->background, ms, on_wake, viewer);
+}
+
+static void on_refresh(void *owner)
+{
+    struct viewer *viewer = owner;
+    viewer->refresh = NULL;
+    page_markers_refresh(&viewer->viewers->markers, &viewer->reading);
+}
+
+static void host_refresh_at(void *owner, const struct live *live, int64_t at_ms)
+{
+    const struct web_thread *thread = owner;
+    struct viewer *viewer = live->host_data;
+    if (viewer == NULL || (viewer->refresh != NULL && viewer->refresh_ms <= at_ms)) return;
+    int64_t ms = at_ms - clock_wall_ms();
+    if (ms > REFRESH_MAX_MS) ms = REFRESH_MAX_MS;
+    if (viewer->refresh != NULL) background_cancel(viewer->refresh);
+    viewer->refresh_ms = at_ms;
+    viewer->refresh =
+        background_later(thread->background, ms > 0 ? (uint32_t)ms : 1, on_refresh, viewer);
 }
 
 static void host_typing(void *owner, struct live *live)
@@ -545,6 +571,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .typing = host_typing,
                                        .active = host_active,
                                        .state_of = host_state_of,
+                                       .refresh_at = host_refresh_at,
                                        .read = host_read,
                                        .summary = host_summary,
                                        .mark = host_mark,
@@ -600,7 +627,9 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
     DL_FOREACH_SAFE(viewers->all, viewer, next) {
         const struct principal *principal = &viewer->live->session->principal;
         bool lists_members = viewer->live->route->panel == PANEL_MEMBERS;
-        if (changed != NULL && !id_list_has(changed, &principal->id) && !lists_members) continue;
+        if (changed != NULL && !id_list_has(changed, &principal->id) && !lists_members &&
+            !person_is_shown(viewer->live, changed))
+            continue;
         struct slice room =
             viewer->access == NULL ? slice_of("") : room_access_name(viewer->access);
         if (room.len > 0 && accounts_enabled(accounts) &&
