@@ -3,6 +3,7 @@
 // A reload after a form shows the page, instead of sending the form again.
 import "./login_hint.js";
 import { Scaler } from "./scaler.js";
+import { mayLeave } from "./sign_out.js";
 
 history.replaceState(null, "");
 
@@ -54,20 +55,6 @@ if (chooser && choose && save && said) {
     chooser.value = "";
   };
 }
-
-/** Deletes the drafts and unsent messages in this browser. Returns false if the user keeps them. */
-const mayLeave = () => {
-  try {
-    const keys = Object.keys(localStorage).filter(key => key.startsWith("livetea "));
-    const isUnsent = keys.some(key => / (draft|message) /.test(key));
-    if (isUnsent && !confirm("You have drafts or messages that are not sent. Signing out deletes them.")) return false;
-    for (const key of keys) localStorage.removeItem(key);
-    indexedDB.deleteDatabase("livetea"); // the bytes of unsent files
-  } catch {
-    // The user has blocked the storage, so it has nothing.
-  }
-  return true;
-};
 
 /** @type {HTMLFormElement | undefined} */
 let posted;

@@ -6,12 +6,12 @@ import { post } from "./carry.js";
 import { Upload } from "./upload.js";
 /** @import { FormsWorld } from "./setup_forms.js" */
 
-const NO_RESPONSE = "The server did not respond. Try again in a moment.";
+export const NO_RESPONSE = "The server did not respond. Try again in a moment.";
 
 /** A new name closes the socket before the reply. So the event is repeated after the next join.
  * @param {FormsWorld} world @param {string} event @param {object} payload
  * @returns {Promise<Record<string, any>>} */
-function ask({ say }, event, payload) {
+export function ask({ say }, event, payload) {
   let listener = 0;
   return new Promise(resolve => {
     const fail = () => resolve({ refused: NO_RESPONSE });
@@ -73,12 +73,19 @@ export async function send(world, form, button) {
     back = pathname + search;
   const node = (await world.isHomeReady()) || world.pageAt();
   if (form.method === "get") return world.load(node, `${pathname}?${new URLSearchParams(fields)}`);
+  deliver(world, { node, back, fields }, error => show(form, fields.do, error));
+}
+
+/** Posts fields to the path `back`. Calls `onReply` if the socket took them, so no new page comes.
+ * @param {FormsWorld} world @param {{node: string, back: string, fields: Record<string, string>}} to
+ * @param {(error?: string) => void} onReply */
+export async function deliver(world, { node, back, fields }, onReply) {
   if (node === location.origin) return post(node, fields, back);
   if (new URL(node).hostname !== location.hostname) {
-    const room = /^\/-\/rooms(\/.+)/.exec(pathname)?.[1];
+    const room = /^\/-\/rooms(\/[^?]+)/.exec(back)?.[1];
     const { number, exists, refused, wait } = await ask(world, "form", { fields, room });
-    if (wait) return show(form, fields.do, NO_RESPONSE);
-    if (number || exists || refused) return show(form, fields.do, refused);
+    if (wait) return onReply(NO_RESPONSE);
+    if (number || exists || refused) return onReply(refused);
   }
   world.leaveFor(node, { back }, { form: fields });
 }

@@ -11,7 +11,7 @@ import { resume } from "./setup_session.js";
 const PUSH_MS = 60_000; // a test waits for the push service
 
 const hasMoved = () => pageAt() !== location.origin && live.isConnected();
-const world = { say, pageAt, isHomeReady, leaveFor, load };
+export const world = { say, pageAt, isHomeReady, leaveFor, load };
 /** @typedef {typeof world} FormsWorld */
 
 /** @param {Event} event @param {SubmitEvent} submit */

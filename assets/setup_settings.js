@@ -4,6 +4,7 @@ import { install } from "./installed.js";
 import { PushDevice } from "./push_device.js";
 import { requestPush } from "./push_request.js";
 import { subscribe } from "./rare_subscribe.js";
+import { endPushes } from "./sign_out.js";
 import { Store } from "./store.js";
 
 const csrf = document.querySelector(".forms [name=_csrf_token]")?.getAttribute("value");
@@ -31,7 +32,6 @@ const renewed = csrf ? device.renew().catch(() => {}) : Promise.resolve();
 
 // The server ends the subscription with the session, but only if the cluster is up. This listener
 // runs after the one in account.js, which may cancel the form.
-const LEAVE_MS = 2000;
 addEventListener("submit", async event => {
   const form = /** @type {HTMLFormElement} */ (event.target);
   // The page around the settings would wait for a connection, and its client would then close it.
@@ -46,8 +46,7 @@ addEventListener("submit", async event => {
   }
   event.preventDefault();
   const { name, value } = /** @type {HTMLButtonElement} */ (event.submitter);
-  const ended = Promise.allSettled([renewed.then(() => device.unsubscribe()), navigator.clearAppBadge?.()]);
-  await Promise.race([ended, new Promise(done => { setTimeout(done, LEAVE_MS); })]);
+  await endPushes(renewed.then(() => device.unsubscribe()));
   if (isTaken()) return;
   form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   form.submit();

@@ -1,0 +1,227 @@
+// The menu at one's own name, and its dialogs for a status and a pause (setup_me.js).
+//
+// The sidebar's foot has the present values, also where a phone hides it. Changes go over the
+// socket, so they work at any node.
+import style from "style-me";
+import { addStyle } from "./add_style.js";
+import { Ask } from "./ask.js";
+import { Chooser } from "./chooser.js";
+import { Options } from "./options.js";
+import { ask, deliver, NO_RESPONSE } from "./rare_forms.js";
+import { endPushes, mayLeave } from "./sign_out.js";
+/** @import { TypedCommand } from "./commands.js" */
+/** @import { MenuWorld } from "./setup_me.js" */
+
+addStyle(style);
+
+const { make } = Options;
+const HOUR_S = 3600;
+const DAY_S = 24 * HOUR_S;
+const PAUSE_MAX_S = 366 * DAY_S;
+
+const ownName = () => /** @type {HTMLElement} */ (document.querySelector(".foot .me"));
+const pausedText = () => document.getElementById("paused")?.textContent ?? "";
+/** @param {number} ms  since 1970 */
+const secondsUntil = ms => Math.ceil((ms - Date.now()) / 1000);
+
+/** That hour of tomorrow by the browser's clock, in ms since 1970. @param {number} hour */
+function tomorrowAt(hour) {
+  const now = new Date();
+  return +new Date(now.getFullYear(), now.getMonth(), now.getDate() + 1, hour);
+}
+
+/** Resolves to a sentence about the failure, or to "".
+ * @param {MenuWorld} world @param {Record<string, string | number>} fields
+ * @returns {Promise<string>} */
+async function save(world, fields) {
+  const { number, exists, refused, wait } = await ask(world, "form", { fields });
+  if (number || exists) return "";
+  return refused ?? (wait ? NO_RESPONSE : "This was not saved. Reload the page, and try again.");
+}
+
+/** @param {string} text @param {HTMLElement} control */
+const labelled = (text, control) => make("label", {}, text, control);
+
+/** Returns a list to choose from, and a function that gives the chosen time in seconds from now.
+ * @param {Record<string, () => number>} times  by label */
+function durations(times) {
+  const select = make("select", {}, ...Object.keys(times).map(label => new Option(label)));
+  return { select, seconds: () => times[select.value]() };
+}
+
+/** Shows a form until one of its buttons has succeeded. Enter presses the last button.
+ * @param {string} title @param {(Node | string)[]} content
+ * @param {Record<string, () => string | Promise<string>>} buttons  each gives its error, or ""
+ * @param {TypedCommand} [typed] */
+function showForm(title, content, buttons, typed) {
+  const refusal = make("p", { className: "refusal", role: "alert" });
+  const row = make("div", { className: "row" });
+  const form = make("form", { method: "dialog" }, make("h2", {}, title), ...content, refusal, row);
+  const dialog = Chooser.open("", title, [form]);
+  dialog.className = "ask own-form";
+  Ask.button(row, "Cancel", () => dialog.close(), "quiet");
+  for (const [name, act] of Object.entries(buttons)) {
+    Ask.button(
+      row,
+      name,
+      async () => {
+        if (form.ariaBusy) return;
+        form.ariaBusy = "true";
+        refusal.textContent = await act();
+        form.ariaBusy = null;
+        if (refusal.textContent) return;
+        dialog.close();
+        typed?.done();
+      },
+      "quiet",
+    );
+  }
+  Object.assign(row.children[row.children.length - 1], { type: "submit", className: "" });
+  form.onsubmit = event => {
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  return refusal;
+}
+
+/** @param {MenuWorld} world @param {TypedCommand} [typed] */
+export function status(world, typed) {
+  const { status: present = "", ends } = ownName().dataset;
+  const value = typed?.rest.trim() || present;
+  const field = make("input", { type: "text", value, autocomplete: "off" });
+  const keepsEnd = present !== "" && Number(ends) > 0;
+  const { select, seconds } = durations({
+    ...(keepsEnd && { "As before": () => Math.max(1, secondsUntil(Number(ends))) }),
+    "Until cleared": () => 0,
+    "1 hour": () => HOUR_S,
+    "4 hours": () => 4 * HOUR_S,
+    Today: () => secondsUntil(tomorrowAt(0)),
+    "1 week": () => 7 * DAY_S,
+  });
+  const buttons = {
+    ...(present && { "Clear status": () => save(world, { do: "status", text: "" }) }),
+    Save: () => save(world, { do: "status", text: field.value, expires_in: seconds() }),
+  };
+  const content = [labelled("Your status", field), labelled("For how long", select)];
+  showForm("Set a status", content, buttons, typed);
+  field.select();
+}
+
+/** Reads "30", "for 45 minutes" or "2h". Returns the seconds, or 0. @param {string} text */
+function readDuration(text) {
+  const match = /^(?:for )?(\d+(?:\.\d+)?) *(?:m|mins?|minutes?|(h|hours?)|(d|days?))?$/i.exec(
+    text,
+  );
+  if (!match) return 0;
+  const [, count, hours, days] = match;
+  if (days) return Math.round(+count * DAY_S);
+  return Math.round(+count * (hours ? HOUR_S : 60));
+}
+
+/** @param {MenuWorld} world @param {number} seconds */
+const pauseFor = (world, seconds) =>
+  seconds > 0 && seconds <= PAUSE_MAX_S
+    ? save(world, { do: "pause", expires_in: seconds })
+    : "Choose a time in the future, at most a year from now.";
+
+/** @param {MenuWorld} world @param {TypedCommand} [typed] */
+function showPause(world, typed) {
+  const end = make("input", { type: "datetime-local" });
+  const until = Object.assign(labelled("Until", end), { hidden: true });
+  const morning = new Date(tomorrowAt(9)).toLocaleTimeString(undefined, { timeStyle: "short" });
+  const { select, seconds } = durations({
+    "30 minutes": () => HOUR_S / 2,
+    "1 hour": () => HOUR_S,
+    "2 hours": () => 2 * HOUR_S,
+    [`Until tomorrow at ${morning}`]: () => secondsUntil(tomorrowAt(9)),
+    "Until another time": () => secondsUntil(Date.parse(end.value)),
+  });
+  select.onchange = () => {
+    until.hidden = select.selectedIndex < select.length - 1;
+  };
+  const buttons = {
+    ...(pausedText() && { Resume: () => save(world, { do: "resume" }) }),
+    Pause: () => pauseFor(world, seconds()),
+  };
+  const help =
+    pausedText() || "None of your devices is notified. Others can see that you have paused.";
+  const content = [make("p", {}, help), labelled("For how long", select), until];
+  return showForm("Pause notifications", content, buttons, typed);
+}
+
+/** "/dnd 2h" and "/dnd off" need no dialog. @param {MenuWorld} world @param {TypedCommand} [typed] */
+export async function pause(world, typed) {
+  const text = typed?.rest.trim() ?? "",
+    seconds = readDuration(text);
+  let error = text && "Choose a time here, or type a command like /dnd 2 hours or /dnd off.";
+  if (seconds) error = await pauseFor(world, seconds);
+  else if (/^off$/i.test(text)) error = await save(world, { do: "resume" });
+  if (text && !error) typed?.done();
+  else showPause(world, typed).textContent = error;
+}
+
+/** @param {MenuWorld} world */
+async function resume(world) {
+  const error = await save(world, { do: "resume" });
+  if (error) showPause(world).textContent = error;
+}
+
+/** @param {MenuWorld} world */
+export const settings = world => world.load(world.pageAt(), "/-/settings");
+/** @param {MenuWorld} world */
+export const admin = world => world.load(world.pageAt(), "/-/admin");
+
+/** @param {MenuWorld} world */
+export async function signOut(world) {
+  /** @param {string} [text] */
+  const explain = text => text && Ask.show({ title: "You are still signed in", text });
+  if ("proxy" in ownName().dataset)
+    return explain("You came in through your company's login. To sign out, sign out there.");
+  if (!mayLeave()) return;
+  if (world.device.record) await endPushes(world.device.unsubscribe());
+  const node = (await world.isHomeReady()) || world.pageAt();
+  const fields = { _csrf_token: world.csrf, do: "end-session", id: "current" };
+  return deliver(world, { node, back: "/-/settings", fields }, explain);
+}
+
+/** Moves the focus through the rows. @param {HTMLElement[]} rows @param {KeyboardEvent} event */
+function onArrow(rows, { key, target }) {
+  const at = rows.findIndex(row => row === target);
+  const next = { ArrowDown: (at + 1) % rows.length, ArrowUp: at - 1, Home: 0, End: -1 }[key];
+  if (next !== undefined) rows.at(next)?.focus();
+  return next !== undefined;
+}
+
+/** @param {MenuWorld} world @param {HTMLElement} name  the link that was clicked */
+export function menu(world, name) {
+  /** @type {HTMLElement[]} */
+  const rows = [];
+  /** @param {string} icon @param {string} label @param {(world: MenuWorld) => unknown} act */
+  const add = (icon, label, act, detail = "") => {
+    const row = make(
+      "button",
+      {},
+      make("span", { className: `icon ${icon}`, ariaHidden: "true" }),
+      label,
+    );
+    if (detail) row.append(make("small", { dir: "auto" }, detail));
+    row.onclick = () => {
+      row.closest("dialog")?.close();
+      act(world);
+    };
+    rows.push(row);
+  };
+  const present = ownName().dataset.status;
+  add("i-pencil", present ? "Change your status" : "Set a status", status, present);
+  if (pausedText()) add("i-bell", "Resume notifications", resume, pausedText());
+  add("i-bell-off", pausedText() ? "Change the pause" : "Pause notifications", pause);
+  add("i-settings", "Settings", settings);
+  if (document.querySelector(".foot[data-admin]")) add("i-users", "Administration", admin);
+  add("i-log-out", "Sign out", signOut);
+  const dialog = Chooser.open("own-menu", "Status and settings", rows, event =>
+    onArrow(rows, event),
+  );
+  const { left, top, bottom } = name.getBoundingClientRect();
+  const above = top - dialog.offsetHeight - 12;
+  dialog.style.setProperty("--at", `${above > 0 ? above : bottom + 4}px 0 0 ${left - 8}px`);
+}
