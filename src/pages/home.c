@@ -1,9 +1,15 @@
-/* The home page: the form for the reader's name, the list of rooms, and the form to open one. */
+/* The home page: the form for the reader's name, the list of rooms, and the form to open one.
+ *
+ * The list begins with the rooms that were unread when the page opened. They keep their places
+ * while it stays open, so that no row moves just before a tap.
+ */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/marker.h"
 #include "chat/room.h"
 #include "pages/directory.h"
 #include "pages/markup.h"
@@ -13,13 +19,13 @@
 #include "pages/visitor.h"
 #include "pages/when.h"
 
-enum { WORDS_MAX = 128 };
+enum { WORDS_MAX = 128, UNREAD_MAX = 100 };
 
 /* ---- model ---- */
 
 struct home_room {
     struct slice id; /* "home/lobby": the sidebar has the path as its id */
-    struct slice name, path, mark, here;
+    struct slice key, name, path, mark, here;
     struct html when;
     struct slice sender, last; /* the last message; or no sender, and the description */
     struct html face;
@@ -44,6 +50,8 @@ enum name_check { ROOM_IDLE, ROOM_INVALID };
 
 struct home_model {
     struct visitor visitor;
+    uint64_t unread[UNREAD_MAX]; /* short ids of the rooms under "Unread", in their order */
+    size_t unread_count;
     uint8_t room_state;
     uint8_t rejection; /* enum chat_rejection, if ROOM_INVALID */
 };
@@ -77,8 +85,12 @@ static void make_room(struct home_shared *shared, struct home_room *room,
                       const struct sidebar_room *sidebar_room, struct buf *scratch)
 {
     const struct overview_room *from = sidebar_room->listed;
-    *room = (struct home_room){
-        .name = sidebar_room->name, .path = sidebar_room->path, .mark = sidebar_room->mark};
+    *room = (struct home_room){.key = sidebar_room->name,
+                               .name = sidebar_room->name,
+                               .path = sidebar_room->path,
+                               .mark = sidebar_room->mark,
+                               .sign = "sign hash",
+                               .kind = ""};
     room->id = id_of(room->path, &shared->all.arena);
     when_add_html(scratch, WHEN_SHORT, from->last_at_ms, shared->sidebar.overview->made_at_ms,
                   shared->zone);
@@ -108,11 +120,74 @@ static bool home_shared_lists(void *shared_at, struct lists *lists)
 
 /* ---- update ---- */
 
+struct candidate {
+    uint64_t room, last_number;
+    int urgency; /* 2 = a direct conversation, 1 = a room with mentions, 0 = any other */
+};
+
+static int by_urgency(const void *left, const void *right)
+{
+    const struct candidate *a = left, *b = right;
+    if (a->urgency != b->urgency) return b->urgency - a->urgency;
+    return (a->last_number < b->last_number) - (a->last_number > b->last_number);
+}
+
+static void add_if_unread(struct buf *out, const struct inbox_reader *reader, uint64_t room,
+                          uint64_t last_number)
+{
+    struct unread unread = inbox_count(reader, room);
+    if (unread.messages + unread.mentions == 0) return;
+    bool is_direct = projections_room(reader->projections, room)->is_direct != 0;
+    struct candidate candidate = {room, last_number, is_direct ? 2 : unread.mentions > 0};
+    buf_append(out, &candidate, sizeof candidate);
+}
+
+/* Returns NULL if the room is deleted or archived, or if the reader may not read it. */
+static const struct room_card *card_of(const struct live *live, uint64_t room)
+{
+    const struct room_row *row = projections_room(page_host(live->host)->projections, room);
+    const struct room_card *card =
+        row == NULL ? NULL : catalog_find_id(page_catalog(live->host), &row->id);
+    if (card == NULL || card->state.is_archived) return NULL;
+    return may_read_room(page_accounts(live->host), &live->session->principal, card->key) ? card
+                                                                                          : NULL;
+}
+
+static void choose_unread(struct home_model *model, const struct live *live,
+                          const struct sidebar *all)
+{
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(own, INBOX_ARRAY_MAX);
+    LOCAL_BUF(found, INBOX_ARRAY_MAX);
+    if (reader.account != NULL) inbox_rooms(&own, &reader);
+    const uint64_t *rooms = (const void *)own.at;
+    for (size_t i = 0; i < own.len / sizeof *rooms; i++) {
+        const struct room_card *card = card_of(live, rooms[i]);
+        if (card != NULL) add_if_unread(&found, &reader, rooms[i], card->last_number);
+    }
+    for (size_t i = 0; all->has_rooms && i < all->rooms_count; i++)
+        add_if_unread(&found, &reader, short_id(&all->rooms[i].key), all->rooms[i].last_number);
+    struct candidate *candidates = (void *)found.at;
+    size_t count = found.len / sizeof *candidates;
+    if (count > 1) qsort(candidates, count, sizeof *candidates, by_urgency);
+    for (size_t i = 0; i < count && i < UNREAD_MAX; i++)
+        model->unread[model->unread_count++] = candidates[i].room;
+}
+
+/* Returns the room's place under "Unread", or UNREAD_MAX if it has none. */
+static size_t unread_place(const struct home_model *model, uint64_t room)
+{
+    for (size_t i = 0; i < model->unread_count; i++)
+        if (model->unread[i] == room) return i;
+    return UNREAD_MAX;
+}
+
 static void home_mount(struct live *live, void *page)
 {
     struct home_model *model = page;
     const struct home_shared *shared = live->topic->shared;
     visitor_mount(&model->visitor, live, &shared->sidebar);
+    if (live->route->pages_before == 0) choose_unread(model, live, &shared->all);
     int hint = page_hint(live);
     if (hint > CHAT_ACCEPTED && hint != CHAT_NAME_INVALID) {
         model->room_state = ROOM_INVALID;
@@ -162,7 +237,21 @@ static void on_open_room(struct live_event *event)
         open_room(event->live, event->page, event->params);
 }
 
+static void on_read_room(struct live_event *event)
+{
+    const struct live *live = event->live;
+    struct slice key = params_get(event->params, "room");
+    if (!room_key_lawful(key) ||
+        !may_read_room(page_accounts(live->host), &live->session->principal, key))
+        return;
+    struct room_key room = room_key_of(key), edits = marker_of_edits(room);
+    if (unread_place(event->page, short_id(&room)) == UNREAD_MAX) return;
+    my_room_mark_read(live, room, 0);
+    page_mark(live, &edits, page_host(live->host)->projections->number + 1);
+}
+
 static const struct page_event events[] = {
+    {"read_room", .handle = on_read_room},
     {"set_name", .handle = visitor_set_name},
     {"open_room", .handle = on_open_room},
     {0},
@@ -172,9 +261,11 @@ static const struct page_event events[] = {
 
 struct home_page {
     struct visitor_view v;
+    struct home_section unread;
     struct home_section starred, rooms, direct; /* only with accounts */
     bool has_rooms;
-    const char *direct_title, *no_direct;
+    const char *direct_title;
+    struct slice no_direct;
     struct paging paging;
     struct slice room_hint;
     struct slice nodes_up, dot, leader; /* empty for members while all is well */
@@ -182,11 +273,12 @@ struct home_page {
 
 #include "home.heex.h"
 
-static struct home_room own_room(const struct my_room *from, const struct live *live,
-                                 struct arena *arena)
+static struct home_room own_room(const struct my_room *from, bool is_unread,
+                                 const struct live *live, struct arena *arena)
 {
     const struct room_card *card = from->card;
     struct home_room room = {.id = id_of(from->path, arena),
+                             .key = card->key,
                              .name = from->name,
                              .path = from->path,
                              .mark = from->classes,
@@ -195,7 +287,7 @@ static struct home_room own_room(const struct my_room *from, const struct live *
                              .kind = from->kind};
     struct room_key key = room_key_of_id(&card->id);
     /* Somebody who has never opened a room learns more from its description. */
-    bool is_new = card->state.description.len > 0 && reader_position(live, &key) == 0;
+    bool is_new = !is_unread && card->state.description.len > 0 && reader_position(live, &key) == 0;
     if (is_new || card->messages == card->state.gone_seq) {
         room.last = card->state.description;
         return room;
@@ -210,40 +302,82 @@ static struct home_room own_room(const struct my_room *from, const struct live *
     return room;
 }
 
-/* The pages after the first list only older conversations. */
-static struct home_section section_of(const struct my_section *from, const struct live *live,
-                                      struct arena *arena)
+/* Puts the unread rooms into their places instead. The pages after the first list only older
+ * conversations. */
+static struct home_section section_of(struct home_page *view, const struct my_section *from,
+                                      const struct home_model *model)
 {
+    const struct live *live = model->visitor.live;
+    struct arena *arena = &view->v.mine.arena;
     struct home_section section = {
         .rooms = arena_take(arena, (from->rooms_count + 1) * sizeof *section.rooms)};
     for (size_t i = 0; i < from->rooms_count; i++) {
-        if (live->route->pages_before == 0 || from->rooms[i].is_older)
-            section.rooms[section.rooms_count++] = own_room(&from->rooms[i], live, arena);
+        size_t place = unread_place(model, short_id(&from->rooms[i].card->id));
+        if (place < UNREAD_MAX)
+            view->unread.rooms[place] = own_room(&from->rooms[i], true, live, arena);
+        else if (live->route->pages_before == 0 || from->rooms[i].is_older)
+            section.rooms[section.rooms_count++] = own_room(&from->rooms[i], false, live, arena);
     }
     return section;
 }
 
-static void fill_sections(struct home_page *view, const struct live *live)
+static void fill_sections(struct home_page *view, const struct home_model *model)
 {
+    const struct live *live = model->visitor.live;
     struct my_rooms *mine = &view->v.mine;
     bool is_first = live->route->pages_before == 0;
     if (!mine->has_sections) return;
-    view->starred = section_of(&mine->starred, live, &mine->arena);
-    view->rooms = section_of(&mine->rooms, live, &mine->arena);
-    view->direct = section_of(&mine->direct, live, &mine->arena);
+    view->starred = section_of(view, &mine->starred, model);
+    view->rooms = section_of(view, &mine->rooms, model);
+    view->direct = section_of(view, &mine->direct, model);
     view->has_rooms = is_first;
     view->direct_title = is_first ? "Direct messages" : "Older direct messages";
-    view->no_direct = is_first ? "None yet." : "There are no more conversations.";
+    if (is_first && mine->direct.rooms_count == 0) view->no_direct = slice_of("None yet.");
+    if (!is_first && view->direct.rooms_count == 0)
+        view->no_direct = slice_of("There are no more conversations.");
     view->paging = paging_links(live->route, "/", mine->has_next_page, &mine->arena);
+}
+
+/* An open cluster's list is shared, so the reader's style hides the rows that "Unread" repeats. */
+static void take_shared_unread(struct home_room *unread, struct buf *css,
+                               const struct home_model *model, const struct home_shared *shared)
+{
+    for (size_t i = 0; i < shared->rooms_count; i++) {
+        size_t place = unread_place(model, short_id(&shared->all.rooms[i].key));
+        if (place == UNREAD_MAX) continue;
+        unread[place] = shared->rooms[i];
+        unread[place].id = unread[place].mark; /* the hidden row keeps its id */
+        buf_printf(css, "#all-rooms .%.*s{display:none}", ROOM_MARK, unread[place].mark.at);
+    }
+}
+
+/* Drops the places of lost rooms. A room that was listed only for its mentions keeps its place. */
+static void complete_unread(struct home_page *view, const struct home_model *model)
+{
+    const struct live *live = model->visitor.live;
+    struct home_room *rooms = view->unread.rooms;
+    for (size_t i = 0; i < model->unread_count; i++) {
+        struct my_room room = {.card =
+                                   rooms[i].id.len > 0 ? NULL : card_of(live, model->unread[i])};
+        if (room.card != NULL) {
+            my_room_describe(&room, live, room.card, &view->v.mine.arena);
+            rooms[i] = own_room(&room, true, live, &view->v.mine.arena);
+        }
+        if (rooms[i].id.len > 0) rooms[view->unread.rooms_count++] = rooms[i];
+    }
 }
 
 static void home_view_render(struct render *r, const void *page, const void *at)
 {
     const struct home_model *model = page;
     const struct home_shared *shared = at;
-    struct home_page view = {.has_rooms = false};
-    visitor_fill(&view.v, &model->visitor, &shared->all, slice_of(""));
-    fill_sections(&view, model->visitor.live);
+    struct home_room unread[UNREAD_MAX] = {0};
+    struct home_page view = {.unread.rooms = unread};
+    LOCAL_BUF(css, UNREAD_MAX * WORDS_MAX);
+    take_shared_unread(unread, &css, model, shared);
+    visitor_fill(&view.v, &model->visitor, &shared->all, buf_slice(&css));
+    fill_sections(&view, model);
+    complete_unread(&view, model);
     const struct sidebar *side = &shared->sidebar;
     bool is_well = side->overview != NULL && side->overview->health == HEALTH_OK;
     if (!view.v.is_account || view.v.is_admin || !is_well) {

@@ -83,6 +83,16 @@ static struct slice classes_of(const struct my_room *room, struct arena *arena)
     return arena_keep(arena, slice_make(text, is_muted ? sizeof text - 1 : ROOM_MARK));
 }
 
+/* The style of a muted row means nothing to a screen reader. */
+static const char *kind_of(const struct my_room *room, struct arena *arena)
+{
+    if ((flags_of(room->membership) & MEMBERSHIP_MUTED) == 0) return room->kind;
+    size_t size = strlen(room->kind) + sizeof ", muted";
+    char *kind = arena_take(arena, size);
+    snprintf(kind, size, "%s, muted", room->kind);
+    return kind;
+}
+
 static int by_activity(const void *left, const void *right)
 {
     const struct my_room *a = left, *b = right;
@@ -209,6 +219,7 @@ static void make_sections(struct my_rooms *mine, const struct live *live,
         my_room_describe(&all.rooms[i], live, all.rooms[i].card, &mine->arena);
         all.rooms[i].listed_sign = room_is_private(all.rooms[i].card->key) ? all.rooms[i].sign : "";
         all.rooms[i].classes = classes_of(&all.rooms[i], &mine->arena);
+        all.rooms[i].kind = kind_of(&all.rooms[i], &mine->arena);
     }
     qsort(all.rooms, all.count, sizeof *all.rooms, by_name);
     tell_apart(all.rooms, all.count, &mine->arena);
@@ -391,12 +402,18 @@ static void count_totals(struct counting *counting)
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
     uint64_t replies = total.replies > counting->coming ? total.replies - counting->coming : 0;
     if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
-    if (mentions + replies > 0) /* for setup_installed.js; pushes have the same number */
-        buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", mentions + replies);
+    uint64_t for_you = mentions + replies;
+    if (for_you > 0) {
+        /* For setup_attention.js. Pushes have the same number. */
+        buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", for_you);
+        add_rule(&mine->css, slice_of("close"), 0, for_you); /* on phones, above a panel */
+    }
+    if (mentions > elsewhere) add_rule(&mine->css, slice_of("jump"), 0, here);
     elsewhere += replies;
     if (elsewhere > 0 || counting->unread > counting->open_only) /* on phones, above a room */
         add_rule(&mine->css, slice_of("back"), counting->unread - counting->open_only, elsewhere);
-    live->reader->title_count = counting->unread + mentions + replies;
+    live->reader->title_count = counting->unread + for_you;
+    live->reader->title_for_you = for_you;
 }
 
 static void add_dots(struct buf *css, struct my_listing *listing, const struct live *live)
@@ -467,7 +484,7 @@ void my_rooms_close(struct my_rooms *mine)
 }
 
 /* The lists and the catalog may be newer than the projections, or older. */
-static void mark_room(const struct live *live, struct room_key room, uint64_t messages)
+void my_room_mark_read(const struct live *live, struct room_key room, uint64_t messages)
 {
     const struct room_row *row =
         projections_room(page_host(live->host)->projections, short_id(&room));
@@ -481,7 +498,8 @@ void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
     uint64_t projected = page_host(live->host)->projections->number;
     for (size_t i = 0; sidebar->lists != NULL && i < sidebar->lists->rooms_count; i++) {
         const struct sidebar_room *room = &sidebar->lists->rooms[i];
-        if (reader_position(live, &room->key) != 0) mark_room(live, room->key, room->messages);
+        if (reader_position(live, &room->key) != 0)
+            my_room_mark_read(live, room->key, room->messages);
     }
     struct inbox_reader reader = reader_inbox(live);
     LOCAL_BUF(rooms, INBOX_ARRAY_MAX);
@@ -491,7 +509,7 @@ void my_rooms_mark_read(struct live *live, const struct sidebar *sidebar)
         const struct room_row *row = projections_room(reader.projections, all[i]);
         const struct room_card *card =
             row == NULL ? NULL : catalog_find_id(page_catalog(live->host), &row->id);
-        if (card != NULL) mark_room(live, room_key_of_id(&card->id), card->messages);
+        if (card != NULL) my_room_mark_read(live, room_key_of_id(&card->id), card->messages);
     }
     reader_mark_all_read(live, listed > projected ? listed : projected);
 }

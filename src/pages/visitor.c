@@ -159,11 +159,12 @@ void visitor_view_close(struct visitor_view *view)
 
 void visitor_add_count(struct buf *title, const struct live *live)
 {
-    uint64_t unread = live->reader->title_count;
+    uint64_t unread = live->reader->title_count, for_you = live->reader->title_for_you;
     if (unread > 99)
         buf_add(title, slice_of("(99+) "));
     else if (unread > 0)
         buf_printf(title, "(%u) ", (unsigned)unread);
+    if (for_you > 0) buf_printf(title, "%u for you · ", (unsigned)for_you);
 }
 
 /* ---- a page whose model begins with a struct visitor ---- */

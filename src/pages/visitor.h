@@ -67,7 +67,7 @@ void visitor_set_name(struct live_event *event);
 void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
                   const struct sidebar *sidebar, struct slice css);
 void visitor_view_close(struct visitor_view *view);
-/* Adds "(3) " with the number of unread messages in the last view, or nothing. */
+/* Adds "(3) " or "(3) 1 for you · " with the unread counts of the last view, or nothing. */
 void visitor_add_count(struct buf *title, const struct live *live);
 
 /* Has somebody in the sidebar come or gone since the last rendering? Every page's model begins with
