@@ -36,6 +36,7 @@ export function pack(store, label, isSure) {
   for (const key of store.keys(start)) {
     const name = key.slice(start.length), [kind] = name.split(" ");
     if (kind === "cluster") items[name] = ""; // it must always come with the drafts
+    if (kind === "folded") items[name] = store.getItem(key) ?? "";
     if (!["about", "draft", "message"].includes(kind)) continue;
     const stored = store.getItem(key) ?? "", isMessage = kind === "message";
     const value = isMessage ? withoutFiles(stored) : stored;
@@ -59,7 +60,7 @@ export function pack(store, label, isSure) {
 export function unpack(store, person, items) {
   for (const [name, value] of Object.entries(items)) {
     const key = `${person} ${name}`, old = store.getItem(key);
-    if (old === null) store.setItem(key, value);
+    if (old === null || name === "folded") store.setItem(key, value);
     else if (name.startsWith("draft ") && !old.includes(value))
       store.setItem(key, value.includes(old) ? value : `${old}\n${value}`);
   }

@@ -10,3 +10,12 @@ function focusBox(event) {
 
 addEventListener("keydown", focusBox);
 addEventListener("DOMContentLoaded", () => removeEventListener("keydown", focusBox));
+
+// The sidebar's sections must also be folded before they are drawn (setup_attention.js).
+const { dataset } = document.documentElement;
+const csrf = document.querySelector("meta[name=csrf-token]")?.getAttribute("content");
+try {
+  dataset.folded = localStorage.getItem(`livetea ${csrf?.slice(0, 22)} folded`) ?? "";
+} catch {
+  dataset.folded = ""; // the user has blocked the storage
+}

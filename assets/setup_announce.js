@@ -59,7 +59,8 @@ function namePage() {
     title.tabIndex = -1;
     title.focus({ preventScroll: true });
   }
-  if (document.activeElement !== title) announce(document.title.replace(/^\(\S+\) /, ""));
+  const name = document.title.replace(/^\(\S+\) (\d+ for you · )?/, "");
+  if (document.activeElement !== title) announce(name);
 }
 // Later, because a message box or a field takes the focus first, and the title changes last.
 hooks.placed.push(() => { if (named !== page()) setTimeout(namePage); });

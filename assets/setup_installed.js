@@ -3,6 +3,7 @@ import { hooks, live } from "./app.js";
 import { Back } from "./back.js";
 import { install } from "./installed.js";
 import { historyPosition } from "./overrides.js";
+import { countForYou } from "./setup_attention.js";
 
 // The worker's download must not delay the room. If it fails, the next join tries again.
 const INSTALL_MS = 1000;
@@ -18,10 +19,10 @@ if (matchMedia("(display-mode: standalone)").matches) {
   document.addEventListener("click", ({ target }) => /** @type {Element} */ (target).closest("a.file")?.setAttribute("download", ""));
 }
 
-// The number on the app's icon. The reader's private style has it (src/pages/my_rooms.c).
+// The number on the app's icon.
 let badge = -1;
 const showBadge = () => {
-  const count = Number(/--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0);
+  const count = countForYou();
   if (count !== badge) navigator.setAppBadge?.(badge = count).catch(() => {});
 };
 // A push may have set another number while the page slept.

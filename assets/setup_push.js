@@ -1,5 +1,5 @@
-// Web Push on chat pages: the subscription, the offer, this device's part of the bell, the tab's
-// icon, and clicks on notifications (sw.js).
+// Web Push on chat pages: the subscription, the offer, this device's part of the bell, and clicks
+// on notifications (sw.js).
 import { device, hooks, live, person, say, store } from "./app.js";
 import { rare } from "./rare.js";
 import { isLive, reading } from "./setup_reading.js";
@@ -44,17 +44,6 @@ function showOffer() {
 }
 hooks.afterPatch.push(showOffer); // another page may have replaced its place
 addEventListener("focus", showBell); // the user may have changed the permission
-
-// The tab's icon has a dot while the title counts unread messages.
-const icon = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=icon]"));
-const plainIcon = icon.href;
-const showIcon = () => {
-  const isUnread = /^\(\d+\+?\) /.test(document.title);
-  const href = isUnread ? `${location.origin}/assets/favicon-unread.svg` : plainIcon;
-  if (icon.href !== href) icon.href = href;
-};
-new MutationObserver(showIcon).observe(document.head, { childList: true, subtree: true });
-showIcon();
 
 document.addEventListener("beforetoggle", event => {
   if (/** @type {Element} */ (event.target).id !== "bell" || event.newState !== "open") return;

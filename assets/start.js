@@ -11,6 +11,7 @@ import "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
 import "./setup_messages.js";
 import "./setup_shell.js";
+import "./setup_attention.js";
 import "./setup_leaving.js";
 import "./setup_lines.js";
 import "./setup_removed.js";

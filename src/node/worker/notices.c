@@ -15,6 +15,7 @@ struct notice {
     struct slice room, sender;
     struct wording wording;
     struct slice preview; /* is shown if the wording is empty; it has no marks */
+    bool is_ordinary;     /* it is sent only because the reader follows the room */
 };
 
 static bool is_unwanted(const struct live *live, const struct account *account,
@@ -71,6 +72,7 @@ static void tell(const struct live *live, const struct notice *notice)
     const struct credential *session = account_credential(account, live->session->number);
     if (session != NULL && session->subscription != 0) json_add_bool(&json, "pushed", true);
     if (has_device(account)) json_add_bool(&json, "has_device", true);
+    if (notice->is_ordinary) json_add_bool(&json, "ordinary", true);
     buf_add_char(&json, '}');
     channel_push(live->channel, "notice", buf_slice(&json));
 }
@@ -107,7 +109,8 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
     struct notice notice = {.number = room->last_number,
                             .room = slice_make(room->name, room->name_len),
                             .sender = slice_make(room->sender, room->sender_len),
-                            .preview = slice_make(room->preview, room->preview_len)};
+                            .preview = slice_make(room->preview, room->preview_len),
+                            .is_ordinary = true};
     struct room_id id = room_id_of(notice.room);
     if (is_followed(page_socket_of(live->channel)->followed, &id) && room->last_is_line &&
         is_unread(live, &id, room->messages) &&
@@ -125,7 +128,8 @@ static void tell_card(const struct live *live, const struct room_card *card)
                                 .room = card->key,
                                 .sender = card_last_author(card, page_accounts(live->host)),
                                 .wording = card->last,
-                                .preview = card->last_files});
+                                .preview = card->last_files,
+                                .is_ordinary = true});
 }
 
 void notices_tell_followed(const struct live *live, const struct overview *overview)

@@ -1,0 +1,113 @@
+// A notice in the page, for a reader who is using it and therefore gets no notification.
+// Screen readers hear of messages through setup_announce.js.
+import style from "style-toast";
+import { addStyle } from "./add_style.js";
+/** @import { Notice } from "./notices.js" */
+
+addStyle(style);
+
+/** @typedef {object} Toast
+ * @property {string} title
+ * @property {string} text
+ * @property {string} path  a click opens it */
+
+/** @typedef {object} World
+ * @property {{open: (path: string) => void}} links
+ * @property {{afterPatch: ((root: ParentNode) => void)[]}} hooks
+ * @property {() => number} countForYou */
+
+const SHOWN_MS = 8000;
+const LINE_MS = 1000; // a message of the open room may come after its notice
+
+const box = document.createElement("aside");
+box.id = "toast";
+box.setAttribute("aria-label", "Notice");
+box.innerHTML = `<button><b class="name"></b> <span class="name"></span></button>
+<button class="tool" aria-label="Dismiss"><span class="icon i-x"></span></button>`;
+const [opener, closer] = box.querySelectorAll("button");
+
+let timer = 0;
+/** @type {number | undefined} what was for the reader after the last change of the page */
+let count;
+/** @type {(() => void) | undefined} shows the notice that came while the reader was at this one */
+let showNext;
+/** @type {EventTarget | null} */
+let focusedBefore = null;
+
+// On a touch screen, :hover stays after the finger has left.
+const isInUse = () =>
+  box.matches(":focus-within") || (box.matches(":hover") && matchMedia("(hover)").matches);
+
+function close() {
+  clearTimeout(timer);
+  if (box.matches(":focus-within") && focusedBefore instanceof HTMLElement) focusedBefore.focus();
+  box.remove();
+  showNext?.();
+}
+
+function closeSoon() {
+  clearTimeout(timer);
+  timer = setTimeout(() => (isInUse() ? closeSoon() : close()), SHOWN_MS);
+}
+
+/** A falling count may mean that the message was read or removed, or that its room is lost.
+ * @param {World} world */
+function closeWhenCountFalls({ hooks, countForYou }) {
+  count = countForYou();
+  hooks.afterPatch.push(() => {
+    const before = count ?? 0;
+    count = countForYou();
+    if (count >= before) return;
+    showNext = undefined;
+    close();
+  });
+}
+
+closer.onclick = close;
+box.onkeydown = event => {
+  if (event.key !== "Escape") return;
+  event.stopPropagation();
+  close();
+};
+box.addEventListener("focusin", ({ relatedTarget }) => {
+  if (!box.contains(/** @type {Node | null} */ (relatedTarget))) focusedBefore = relatedTarget;
+});
+
+/** @param {Toast} toast @param {World} world */
+export function show(toast, world) {
+  showNext = box.isConnected && isInUse() ? () => show(toast, world) : undefined;
+  if (showNext) return;
+  if (count === undefined) closeWhenCountFalls(world);
+  opener.children[0].textContent = toast.title;
+  opener.children[1].textContent = toast.text;
+  opener.onclick = () => {
+    close();
+    world.links.open(toast.path);
+  };
+  box.classList.toggle("low", !!document.getElementById("home"));
+  document.body.append(box);
+  closeSoon();
+}
+
+/** @param {Element} line */
+function isInSight(line) {
+  const { top, bottom } = line.getBoundingClientRect();
+  const log = line.closest("#log, #panel-log")?.getBoundingClientRect();
+  return !!log && top < log.bottom && bottom > log.top;
+}
+
+/** Shows a notice of a message, unless the message itself is in sight.
+ * @param {Notice} notice @param {World} world */
+export function showMessage(notice, world) {
+  const { number, room, sender, text, title = `#${decodeURIComponent(room.slice(1))}` } = notice;
+  const toast = {
+    title: title ? `${sender} in ${title}` : sender,
+    text,
+    path: `${room}/${number}`,
+  };
+  if (room !== document.getElementById("log")?.dataset.room) return show(toast, world);
+  setTimeout(() => {
+    const lines = [...document.querySelectorAll(`#m-${number}, #t-${number}`)];
+    if (world.countForYou() > 0 && !lines.some(isInSight)) show(toast, world);
+  }, LINE_MS);
+}

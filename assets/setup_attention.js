@@ -1,0 +1,86 @@
+// Keeps what is for the reader in sight: in the sidebar, on the tab's icon, and in a notice.
+import { hooks, person, say, store } from "./app.js";
+import { serving } from "./connection.js";
+import { rare } from "./rare.js";
+import { links } from "./setup_links.js";
+/** @import { Toast } from "./rare_toast.js" */
+
+/** Returns the number of mentions, direct messages, followed replies and due reminders. The reader's
+ * private style has it (src/pages/my_rooms.c). */
+export const countForYou = () =>
+  Number(
+    /--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0,
+  );
+
+// ---- the tab's icon ----
+
+const icon = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=icon]"));
+const plainIcon = icon.getAttribute("href");
+
+function showIcon() {
+  const isUnread = /^\(\d+\+?\) /.test(document.title);
+  const dotted = `/assets/favicon-${countForYou() ? "for-you" : "unread"}.svg`;
+  const href = serving() + (isUnread ? dotted : plainIcon);
+  if (icon.href !== href) icon.href = href;
+}
+new MutationObserver(showIcon).observe(document.head, { childList: true, subtree: true });
+
+// ---- notices in the page ----
+
+/** @returns {Promise<typeof import("./rare_toast.js")>} */
+const toasts = () => rare("toast");
+const world = { links, hooks, countForYou };
+
+/** Shows a notice in the page for some seconds. @param {Toast} notice */
+export const toast = notice => toasts().then(({ show }) => show(notice, world));
+
+say.on("notice", notice => {
+  if (notice.ordinary || document.hidden || !document.hasFocus()) return;
+  toasts().then(({ showMessage }) => showMessage(notice, world));
+});
+
+// ---- the sidebar ----
+
+// No diff reaches the root element. first_keys.js sets this attribute before the page is drawn.
+const { dataset } = document.documentElement;
+
+function showFolds() {
+  for (const button of document.querySelectorAll("button.fold")) {
+    const { value } = /** @type {HTMLButtonElement} */ (button);
+    button.setAttribute("aria-expanded", `${!dataset.folded?.includes(value)}`);
+  }
+}
+
+document.addEventListener("click", ({ target }) => {
+  if (!(target instanceof HTMLButtonElement && target.matches(".fold"))) return;
+  const { folded = "" } = dataset;
+  const word = ` ${target.value}`;
+  dataset.folded = folded.includes(word) ? folded.replace(word, "") : folded + word;
+  store.setItem(`${person} folded`, dataset.folded);
+  showFolds();
+  showLists();
+});
+
+/** @type {Promise<void> | undefined} */
+let watching;
+const watchLists = () =>
+  (watching ??= rare("lists").then((/** @type {typeof import("./rare_lists.js")} */ { watch }) =>
+    watch(hooks),
+  ));
+
+/** @type {string | undefined} */
+let openRoom;
+
+function showLists() {
+  const row = document.querySelector("#side .rooms [aria-current]")?.parentElement;
+  if (row?.id !== openRoom && !row?.matches(":hover")) row?.scrollIntoView({ block: "nearest" });
+  openRoom = row?.id;
+  for (const list of watching ? [] : document.querySelectorAll("#side .scroll, #home")) {
+    if (list.scrollHeight > list.clientHeight || list.matches(":hover")) watchLists();
+  }
+}
+for (const type of ["resize", "pointerover"]) addEventListener(type, showLists);
+
+hooks.start.push(showIcon, showFolds, showLists);
+hooks.afterPatch.push(showIcon, root => root.querySelector(".fold") && showFolds());
+hooks.afterFrame.push(showLists);
