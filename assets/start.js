@@ -19,6 +19,7 @@ import "./setup_choosers.js";
 import "./setup_people.js";
 import "./setup_files.js";
 import "./setup_forms.js";
+import "./setup_me.js";
 import "./setup_installed.js";
 import "./setup_push.js";
 

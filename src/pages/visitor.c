@@ -108,11 +108,10 @@ static void suggest_rooms(struct visitor_view *view, const struct catalog *catal
             (struct suggested_room){best[i]->name, best[i]->path};
 }
 
-static void fill_welcome(struct visitor_view *view, const struct live *live)
+static void fill_welcome(struct visitor_view *view, const struct live *live,
+                         const struct account *reader)
 {
     const struct accounts *accounts = page_accounts(live->host);
-    const struct account *reader = page_account(live);
-    if (reader == NULL) return;
     view->team = accounts_team(accounts, "");
     const struct room_card *card = catalog_find(page_catalog(live->host), route_room(live->route));
     if (card == NULL || !card->state.is_default) return;
@@ -144,7 +143,11 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
     };
     my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar, visitor->watched);
     fill_style(view, visitor, css);
-    fill_welcome(view, visitor->live);
+    const struct account *reader = page_account(visitor->live);
+    if (reader != NULL) {
+        fill_welcome(view, visitor->live, reader);
+        person_fill_menu(&view->menu, visitor->live, reader, &view->mine.arena);
+    }
     if (visitor->name_state == NAME_GIVEN) view->trigger = slice_of("true");
     if (visitor->name_state == NAME_INVALID)
         view->name_hint = slice_from(chat_rejection_message(CHAT_NAME_INVALID));

@@ -9,6 +9,7 @@
 #include "pages/my_rooms.h"
 #include "pages/page.h"
 #include "pages/pages.h"
+#include "pages/person.h"
 #include "pages/unread.h"
 
 enum name_state {
@@ -48,6 +49,7 @@ struct visitor_view {
     struct slice words;              /* that the page searches for; may be empty */
     struct slice strip, strip_class; /* a notice that the page may set; see strips.heex */
     struct my_rooms mine;
+    struct own_menu menu;
     struct slice style_nonce;
     struct html own_rules, page_rules[1]; /* of the style; mine.rules come between them */
     size_t page_rules_count;              /* 0 or 1; a list, so that it can be RENDER_UNCHANGED */

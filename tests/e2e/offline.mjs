@@ -303,6 +303,7 @@ describe('clicks', () => {
     await until('the page has moved', async () => await tab.server() === two.link.host);
     await tab.connected();
     await page.locator('.foot .me').click();
+    await page.getByRole('button', { name: 'Settings', exact: true }).click();
     await reaches(tab, `${two.link.url}/-/settings`);
     await page.evaluate(() => history.back());
     await reaches(tab, `${two.link.url}/design`);

@@ -116,6 +116,21 @@ async function pages(tabs, { node: { url }, thread, direct }) {
   await resize(desk.viewport.width)(tabs[0]);
 }
 
+async function ownMenu(tabs, company) {
+  const { node: { url }, direct } = company, open = tab => tab.page.locator('a[data-me]:visible').first().click();
+  for (const who of ['kari', 'maja', 'mei', 'ola']) {
+    await company.ask(who, 'PUT /api/me/status', { text: 'On holiday until Monday' });
+    await company.ask(who, 'PUT /api/me/pause', { expires_in: 3600 });
+    await company.ask(who, 'PATCH /api/me/notifications', { time_zone: 'Asia/Tokyo' });
+  }
+  await pictures(tabs, 'own-menu', url, open, shows('.own-menu'));
+  await pictures(tabs, 'own-status', url, open, click('.own-menu .i-pencil'), shows('.own-form'));
+  await pictures(tabs, 'own-pause', url, open, click('.own-menu .i-bell-off'), shows('.own-form'));
+  await pictures(tabs, 'partner', `${url}/${direct}`, click('#partner'), shows('#card'));
+  await pictures(tabs, 'quiet-days', `${url}/-/settings`, click('[name=sun]'));
+  await company.ask('kari', 'DELETE /api/me/pause');
+}
+
 async function alerts(tabs, company) {
   const folder = new URL('../fixtures/hooks/', import.meta.url);
   for (const name of fs.readdirSync(folder).filter(file => file.endsWith('.json')).reverse()) {
@@ -157,6 +172,7 @@ try {
   await pictures(strangers, 'sign-in', `${company.node.url}/-/sign-in`);
   for (const tab of strangers) await tab.context.close();
   await pages(tabs, company);
+  await ownMenu(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);
   if (needsCluster) await outages(tabs, company);

@@ -129,6 +129,7 @@ test('a session outlives the leader, but another host name needs a sign-in', lim
   await ola.assertSamePage();
 
   await ola.page.click('a.me');
+  await ola.page.getByRole('button', { name: 'Settings', exact: true }).click();
   await submit(ola, 'Sign in', { login: 'ola', password });
   await ola.page.getByRole('heading', { name: 'Settings' }).waitFor();
   assert.notEqual(new URL(ola.page.url()).origin, urlOf(leader));
@@ -243,7 +244,7 @@ test("the administrator's pages: roles, reset links, erasing, bots and the log",
   await ola.page.goto(await kari.page.inputValue('#secret'));
   await ola.accessible();
   await submit(ola, 'Save and sign in', { password: 'another password' });
-  await ola.page.getByRole('link', { name: 'Administration' }).waitFor();
+  await ola.page.locator('.foot[data-admin]').waitFor({ state: 'attached' });
   await kari.accessible();
   await submit(kari, 'Erase name', {}, person('ola'));
   assert.match(kari.asked.at(-1), /^Ola Hansen: This erases/);
