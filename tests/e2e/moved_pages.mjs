@@ -332,4 +332,12 @@ describe('a page that has moved', () => {
     assert.ok(!(await tab.texts()).includes('from a stranger'));
     await page.getByText('Held back').waitFor();
   });
+
+  test('warns of a missing backup only after the first night', limit, async () => {
+    const guest = await new Guest(home).signIn('kari');
+    const warns = async () => /check the nightly backup/.test((await guest.open('/-/admin')).html);
+    assert.equal(await warns(), false);
+    clock.pass(27 * 60);
+    assert.equal(await warns(), true);
+  });
 });

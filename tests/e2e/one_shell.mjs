@@ -242,6 +242,8 @@ test('the administration opens beside the sidebar, and shows a new link only onc
   await page.locator('#lt.phx-connected #invitations').waitFor();
   assert.ok(!(await kept()).includes(secret));
 
+  await page.getByRole('button', { name: 'Revoke' }).first().click();
+  await shows(kari, '#lt.phx-connected .said', 'The invitation is revoked.');
   await follow(kari, 'People');
   await page.fill('#lt.phx-connected #q', 'anna');
   await page.keyboard.press('Enter');
@@ -254,7 +256,7 @@ test('a demotion closes the open administration with its token', limit, async t 
   await page.fill('#bot', 'kettle');
   await press(ada, 'Add');
   const token = await page.inputValue('#lt.phx-connected #secret');
-  await call('kari', 'PATCH /api/people/ada', { role: 'member' });
+  await call('kari', 'POST /api/accounts/ada/role', { role: 'member' });
   await page.locator('#lt.phx-connected .on-home').waitFor();
   assert.ok(!(await page.content()).includes(token));
   ada.expected.push(/status of 403/);
