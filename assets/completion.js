@@ -150,6 +150,9 @@ export class Completion {
     const groups = Object.entries(GROUPS).slice(0, wanted ? 4 : 2)
       .filter(([label]) => label.startsWith(wanted)).map(([label, whom]) => ({
         value: `@${label}`, icon, label, detail: People.haveAccounts ? whom : GROUPS.all }));
+    for (const { name } of directory.found.groups ?? []) {
+      if (Options.rank(name, wanted) > 1) groups.push({ value: `@${name}`, icon, label: name, detail: `everybody in #${name}` });
+    }
     // Enter must not notify a whole room by accident: "@ch" offers Chen before @channel.
     return Options.best([...groups, ...directory.people.map(Options.person)],
       choice => choice.icon === icon && rank(choice) < 5 ? 1.5 : rank(choice),

@@ -14,7 +14,7 @@ export class Directory {
   /** @param {(event: string, payload: object) => Promise<any>} request */
   constructor(request) {
     this.request = request;
-    /** @type {{rooms?: Entry[], people?: Entry[]}} the server's last answer */
+    /** @type {{rooms?: Entry[], people?: Entry[], groups?: Entry[]}} the server's last answer */
     this.found = {};
     this.asked = 0;
   }

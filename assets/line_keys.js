@@ -34,9 +34,12 @@ export class LineKeys {
     return key === "Escape" && line;
   }
 
-  /** Without a name there is a field for it, and the pins and an archived room have none.
-   * @param {Element} line */
-  fieldOf(line) { return document.querySelector(line.closest("#panel") ? "#reply" : "#compose") ?? Lines.scroller(line); }
+  /** Without a name there is a field for it, and the pins and an archived room have none. An
+   * announcement room may hide it. @param {Element} line */
+  fieldOf(line) {
+    const field = document.querySelector(line.closest("#panel") ? "#reply" : "#compose");
+    return field?.clientHeight ? field : Lines.scroller(line);
+  }
 
   /** @param {HTMLElement} line @param {HTMLElement} target @param {string} key */
   fromLine(line, target, key) {

@@ -3,6 +3,7 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/room_rules.h"
 #include "pages/bot_marks.h"
 #include "pages/directory.h"
 #include "pages/markup.h"
@@ -112,6 +113,26 @@ static void take_part(void *owner, const struct part *part)
     *(name_is_everybody(part_name(part)) ? &misses->has_everybody : &misses->has_person) = true;
 }
 
+/* Like a named person, a group's member is not reached outside a private room. */
+static void take_group(struct misses *misses, const struct command *command,
+                       const struct mention *group)
+{
+    const struct room_card *room = misses->closed != NULL ? misses->closed : misses->direct;
+    bool has_reached = false;
+    for (size_t at = 0; room != NULL && at < group->ids.len; at += sizeof(struct sender_id)) {
+        const struct sender_id *id = (const void *)(group->ids.at + at);
+        if (account_membership(accounts_find(misses->accounts, id), &room->id) != NULL)
+            has_reached |= !sender_id_equal(id, &command->sender_id);
+        else if (room == misses->closed && misses->outsiders.count < OUTSIDERS_MAX)
+            id_list_put(&misses->outsiders, id);
+    }
+    if (misses->direct == NULL || has_reached) return;
+    LOCAL_BUF(name, TEXT_MAX);
+    buf_printf(&name, "@%.*s", (int)group->len, command->text.at + group->at);
+    add_name(misses, buf_slice(&name));
+    misses->has_outsider = true;
+}
+
 static char *explain(const struct misses *misses, bool is_in_thread)
 {
     LOCAL_BUF(hint, TEXT_MAX);
@@ -148,6 +169,8 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
         command->kind == EVENT_MESSAGE_EDITED ? live->reader->thread : command->thread;
     if (command_may_mention(command))
         wording_read(&wording, misses.accounts, NULL, take_part, &misses);
+    for (struct mention one; mentions_next(&wording.mentions, &one);)
+        if (one.kind == MENTION_GROUP && one.ids.len > 0) take_group(&misses, command, &one);
     mem_free(belonging->unreached);
     belonging->unreached = names.len == 0 ? NULL : explain(&misses, wording.has_no_audience);
     if (misses.outsiders.count == 0) return;
@@ -222,6 +245,7 @@ static const char *readers_of(const struct room_card *card)
     if (card->state.is_archived) return "";
     if (card_is_direct(card)) return "Only the people in this conversation can read it.";
     if (room_is_private(card->key)) return "This room is private. Only its members can read it.";
+    if (card->state.is_announcement) return "Everyone who has an account here can read along.";
     return "Say something. Everyone who has an account here can read along.";
 }
 
@@ -301,6 +325,11 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         my_room_describe(&view->shown, live, card, arena);
         fill_absent(view, page_accounts(live->host), card);
         view->is_archived = card->state.is_archived;
+        if (card->state.is_announcement && !view->is_archived) {
+            view->is_announcer =
+                room_lets_post(page_accounts(live->host), card, page_account(live));
+            view->is_audience = !view->is_announcer;
+        }
         const struct membership *membership = account_membership(page_account(live), &card->id);
         view->may_join = !view->is_archived && membership == NULL;
         if (!view->is_archived) fill_bell(view, membership);

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/markup/groups.h"
 #include "chat/room_rules.h"
 #include "pages/lists.h"
 
@@ -102,25 +103,33 @@ static void begin_item(struct buf *out, struct slice name, struct slice path)
     json_add_text(out, "path", path);
 }
 
-void directory_add_rooms(struct buf *out, const struct directory_query *query)
+static void add_rooms(struct buf *out, const struct directory_query *query, bool are_groups)
 {
     struct ranking ranking;
     const struct room_card *card;
     ranking_init(&ranking, query->typed);
     for (size_t place = 0; (card = catalog_next(query->catalog, &place)) != NULL;) {
         if (card->state.is_archived || card_is_direct(card)) continue;
+        if (are_groups && !card->state.is_group) continue;
         if (room_is_private(card->key) && account_membership(query->reader, &card->id) == NULL)
             continue;
         offer(&ranking, (struct found){card, rank_of(&ranking, card->name), card->name});
     }
-    json_open_array(out, "rooms");
+    json_open_array(out, are_groups ? "groups" : "rooms");
     for (size_t i = 0; i < ranking.count; i++) {
         card = ranking.best[i].item;
+        if (are_groups && group_name_is_taken(query->accounts, card->name)) continue;
         begin_item(out, card->name, card->path);
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
     ranking_close(&ranking);
+}
+
+void directory_add_rooms(struct buf *out, const struct directory_query *query)
+{
+    add_rooms(out, query, false);
+    add_rooms(out, query, true);
 }
 
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed)

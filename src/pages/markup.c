@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "chat/catalog.h"
+#include "chat/markup/groups.h"
 #include "chat/markup/parts.h"
 #include "chat/markup/url.h"
 #include "chat/room.h"
@@ -75,6 +76,9 @@ static void add_person(struct buf *out, const struct part *part)
         name_add_class(out, name_hash(slice_from(part->person->login)));
         markup_add(out, "\" data-mark=\"");
         side_add_mark(out, &part->person->id);
+    } else if (part->is_group) {
+        markup_add(out, "to-group ");
+        name_add_class(out, group_hash(part_name(part)));
     } else if (name_is_everybody(part_name(part))) {
         markup_add(out, part->is_here ? "to-here" : "to-all");
     } else {

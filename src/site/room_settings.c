@@ -2,6 +2,7 @@
  * here too. */
 #include "base/text.h"
 #include "chat/bot_rooms.h"
+#include "chat/markup/groups.h"
 #include "pages/thread_marks.h"
 #include "site/form_page.h"
 
@@ -9,8 +10,9 @@ struct room_settings_page {
     struct form_view f;
     struct slice title, path, members, typed_name, kept, webhook;
     const char *sign, *about, *keep_help;
-    bool takes_bots, may_manage, may_be_default, may_end_default, may_delete;
-    bool is_archived, is_private, has_bots;
+    bool takes_bots, may_manage, chooses_default, chooses_group, may_delete;
+    bool is_private, has_bots, is_name_taken;
+    struct room_state state;
     struct form_choice *keeps;
     size_t keeps_count;
 };
@@ -82,18 +84,19 @@ static void fill(struct form_page *page, struct room_settings_page *view,
     const struct request_context *ctx = page->ctx;
     const struct account *me = accounts_find(ctx->accounts, &ctx->caller.principal.id);
     bool may_change = !card_is_direct(card) && !card->state.is_archived;
-    bool chooses_default = may_change && me->role == ROLE_ADMIN && !room_is_private(card->key);
+    bool is_open = may_change && !room_is_private(card->key);
     *view = (struct room_settings_page){
         .f = page->view,
         .path = card->path,
         .members = members_path(page, card),
         .typed_name = form_page_typed(page, &action_change_room, "name"),
-        .is_archived = card->state.is_archived,
+        .state = card->state,
         .takes_bots = may_change,
         .may_delete = me->role == ROLE_ADMIN,
         .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
-        .may_be_default = chooses_default && !card->state.is_default,
-        .may_end_default = chooses_default && card->state.is_default};
+        .chooses_default = is_open && me->role == ROLE_ADMIN,
+        .chooses_group = is_open,
+        .is_name_taken = is_open && group_name_is_taken(ctx->accounts, card->name)};
     if (view->typed_name.len == 0) view->typed_name = card->name;
     fill_kind(page, view, card);
     fill_retention(page, view, card);
