@@ -65,6 +65,11 @@ const write = text => async tab => {
 };
 const resize = width => tab => tab.page.setViewportSize({ ...desk.viewport, width });
 
+const openPanel = name => async tab => {
+  if (isPhone(tab)) await click('#menu-button')(tab);
+  await click(`.head a[href$="/${name}"]:visible`)(tab);
+};
+
 async function openMenu(tab) {
   const line = tab.page.locator('#messages > li').last();
   await line.scrollIntoViewIfNeeded();
@@ -98,7 +103,8 @@ async function firstVisit(strangers) {
   }
 }
 
-async function pages(tabs, { node: { url }, thread, direct }) {
+async function pages(tabs, { cluster, node: { url }, thread, direct }) {
+  await cluster.cli(['config', 'set', 'ui.call_url', 'https://meet.example.com/{id}']); // never opened
   const paths = { home: '/', threads: '/-/threads', mentions: '/-/mentions', room: '/launch', thread: `/launch/thread/${thread}`,
     direct: `/${direct}`, 'not-joined': '/garden', search: '/-/search?q=sencha', rooms: '/-/rooms',
     'room-settings': '/-/rooms/launch', 'new-room': '/-/rooms?create=', 'new-direct': '/-/people',
@@ -106,10 +112,14 @@ async function pages(tabs, { node: { url }, thread, direct }) {
   for (const [name, where] of Object.entries(paths)) await pictures(tabs, name, url + where);
   await pictures(tabs, 'files', `${url}/design`, tab => tab.page.locator('.file').last().scrollIntoViewIfNeeded());
   await pictures(tabs, 'viewer', `${url}/design`, click('.shot'), shows('.viewer img'));
-  await pictures(tabs, 'pins', `${url}/launch`, click('.head .pins'), shows('#panel'));
-  await pictures(tabs, 'pins-none', `${url}/design`, click('.head .pins'), shows('#panel'));
+  await pictures(tabs, 'pins', `${url}/launch`, openPanel('pins'), shows('#panel'));
+  await pictures(tabs, 'pins-none', `${url}/design`, openPanel('pins'), shows('#panel'));
   await pictures(tabs, 'menu', `${url}/launch`, click('.head h1 button'), shows('#menu'));
-  await pictures(tabs, 'members', `${url}/launch`, click('#member-count'), shows('#panel'));
+  await pictures(tabs, 'members', `${url}/launch`, openPanel('members'), shows('#panel'));
+  await pictures(tabs, 'forward', `${url}/${direct}`, openMenu, click('.sheet :text("Forward")'), shows('.forward'));
+  await pictures(tabs, 'call', `${url}/launch`, write('/call the new tins'), click('#send'), shows('.ask a'));
+  await pictures(tabs, 'call-draft', `${url}/launch`, write('The tins have arrived, and they look good.'));
+  await pictures(tabs, 'room-files', `${url}/design`, click('#menu-button'), click('#menu :text("Files")'), shows('.results'));
   for (const width of [1100, 900]) {
     for (const name of ['room', 'thread']) await pictures([tabs[0]], name, url + paths[name], resize(width));
   }
