@@ -79,7 +79,7 @@ set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=
 
 # The longest first.
 foreach(name three_nodes outbox browser actions places choosers threads files_shown changes missed
-        look shell reading accessible team sidebar essentials people markup habits push_browser
+        look shell reading accessible team sidebar attention essentials people markup habits push_browser
         bot_marks instant page_weight plain_pages deleting room_change file_cache long_lists
         own_menu offline one_shell picker person welcome paste media webkit slack_links renumbered
         open_for_long moved_pages senders meaning sharing page_work first_keys lost_requests)

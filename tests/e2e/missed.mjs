@@ -70,7 +70,7 @@ describe('missed messages', () => {
     await a.page.locator('.side .brand').click();
     await hasTitle(a, 'Rooms');
     await post(room, 'first');
-    await shows(a, `.list a[href="/${room}"]`, '1');
+    await shows(a, `.list a:visible[href="/${room}"]`, '1');
     await a.page.close();
   });
 
@@ -89,10 +89,10 @@ describe('missed messages', () => {
     await cluster.level();
     const b = await browser.visit(two.url, '/', { like: a });
     await hasTitle(b, '(3) Rooms');
-    await shows(b, `.list a[href="/${tea}"]`, '2');
-    await shows(b, `.list a[href="/${ops}"]`, '1');
-    await shows(b, `.list a[href="/${strange}"]`, '');
-    await b.page.locator(`.list a[href="/${tea}"]`).click();
+    await shows(b, `.list a:visible[href="/${tea}"]`, '2');
+    await shows(b, `.list a:visible[href="/${ops}"]`, '1');
+    await shows(b, `.list a:visible[href="/${strange}"]`, '');
+    await b.page.locator(`.list a:visible[href="/${tea}"]`).click();
     await hasLine(b, 'first');
     await hasTitle(b, `(1) #${tea}`);
     await shows(b, `.side a[href="/${tea}"]`, '');
@@ -141,10 +141,10 @@ describe('missed messages', () => {
     await a.page.locator('.side .brand').click();
     await hasTitle(a, 'Rooms');
     for (const room of [empty, full]) await post(room, 'first');
-    await shows(a, `.list a[href="/${empty}"]`, '1');
-    await shows(a, `.list a[href="/${full}"]`, '1');
+    await shows(a, `.list a:visible[href="/${empty}"]`, '1');
+    await shows(a, `.list a:visible[href="/${full}"]`, '1');
     await hasLine(b, 'first');
-    await a.page.locator(`.list a[href="/${empty}"]`).click();
+    await a.page.locator(`.list a:visible[href="/${empty}"]`).click();
     await hasLine(a, 'first');
     for (const tab of [a, b]) await tab.page.close();
   });
@@ -167,7 +167,7 @@ describe('missed messages', () => {
     const a = await enter(here);
     await post(there, 'Tea for @Kari');
     await post(there, 'In the kitchen');
-    await hasTitle(a, `(2) #${here}`);
+    await hasTitle(a, `(2) 1 for you · #${here}`);
     await a.page.locator(`.side a[href="/${there}"]`).click();
     await hasLine(a, '@Kari'); // the last part of the text
     await a.page.close();
@@ -194,7 +194,7 @@ describe('missed messages', () => {
     await hasTitle(b, 'Rooms');
     await post(there, 'there is tea');
     for (const [tab, title] of [[a, `#${here}`], [b, 'Rooms']]) await hasTitle(tab, `(1) ${title}`);
-    await b.page.locator(`.list a[href="/${there}"]`).click();
+    await b.page.locator(`.list a:visible[href="/${there}"]`).click();
     await hasLine(b, 'there is tea');
     for (const tab of [a, b]) await tab.page.close();
   });
@@ -203,7 +203,7 @@ describe('missed messages', () => {
     const [here, there] = [freshRoom(), freshRoom()];
     const a = await enter(here, { name: 'Kari Nordmann' });
     await post(there, `${Array.from({ length: 20 }, (_, i) => `@Guest ${i + 1}`).join(', ')} and @Kari Nordmann: welcome!`);
-    await hasTitle(a, `(1) #${here}`);
+    await hasTitle(a, `(1) 1 for you · #${here}`);
     await a.page.close();
   });
 
@@ -232,8 +232,8 @@ describe('missed messages', () => {
     await a.page.close(); // the other tab sends it
     await until('the message is sent', async () => (await one.events()).some(({ text }) => text === 'mine'));
     await post(room, 'from Maja');
-    await b.page.locator(`.list a[href="/${room}"] .last`, { hasText: 'from Maja' }).waitFor();
-    await shows(b, `.list a[href="/${room}"]`, '1');
+    await b.page.locator(`.list a:visible[href="/${room}"] .last`, { hasText: 'from Maja' }).waitFor();
+    await shows(b, `.list a:visible[href="/${room}"]`, '1');
     await b.page.close();
   });
 

@@ -156,7 +156,7 @@ test('a room and a conversation start beside the sidebar, and a rejected form ke
   await press(ola, 'Create');
   await page.locator('.said.bad').waitFor();
   await call('kari', 'POST /api/rooms/lobby/messages', { text: 'meanwhile' });
-  await until('the title counts it', async () => /^\(\d+\) Create a room/.test(await page.title()));
+  await until('the title counts it', async () => /^\(\d+\) (\d+ for you · )?Create a room/.test(await page.title()));
   assert.equal(await page.inputValue('#name'), 'lobby');
   await ola.accessible();
   await page.fill('#name', 'garden');

@@ -141,6 +141,16 @@ async function ownMenu(tabs, company) {
   await company.ask('kari', 'DELETE /api/me/pause');
 }
 
+async function attention(tabs, company) {
+  const { url } = company.node, [wide] = tabs;
+  const mention = () => company.say('maja', 'backend', '@kari the disk is nearly full. May I delete the old logs?');
+  const scroll = tab => tab.page.locator('#home').evaluate(home => home.scrollTo(0, 900));
+  await pictures(tabs, 'notice', `${url}/${company.direct}`, mention, tab => tab.page.focus('#toast .tool'));
+  await pictures(tabs, 'home-scrolled', url, scroll, shows('#home-top button'));
+  await pictures([wide], 'folded', `${url}/launch`, click('#side-rooms .fold'));
+  if (wants('folded')) await click('#side-rooms .fold')(wide);
+}
+
 async function alerts(tabs, company) {
   const folder = new URL('../fixtures/hooks/', import.meta.url);
   for (const name of fs.readdirSync(folder).filter(file => file.endsWith('.json')).reverse()) {
@@ -182,6 +192,7 @@ try {
   await pictures(strangers, 'sign-in', `${company.node.url}/-/sign-in`);
   for (const tab of strangers) await tab.context.close();
   await pages(tabs, company);
+  await attention(tabs, company);
   await ownMenu(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);

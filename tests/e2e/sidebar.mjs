@@ -18,7 +18,7 @@ after(() => browser?.stop(), limit);
 
 /* The sidebar as people see it: "Rooms", "lobby", and "*ops @2" for a bold name with a badge, or
  * "*ops 2" with a quiet number. */
-const sidebar = tab => tab.page.locator('.side .scroll').evaluate(side =>
+const sidebar = tab => tab.page.locator('.side').evaluate(side =>
   [...side.querySelectorAll('h2:has(+ .rooms), .rooms a, .to-mentions')].map(row => {
     if (row.matches('h2')) return row.firstChild.textContent;
     const name = row.querySelector('.name');
@@ -164,7 +164,7 @@ describe('with accounts', () => {
     await kari.open(`${cluster.nodes[1].url}/-/rooms`);
     for (const room of ['ant', 'noise', 'zoo']) await say('ola', room, room === 'noise' ? '@all loud' : 'news');
     await shows(phone, '*Mentions @1 | Starred | *zoo 1 | Rooms | *ant 1 | lobby | noise | Direct messages | *Ola H @1');
-    await hasTitle(phone, '(3) #lobby');
+    await hasTitle(phone, '(3) 1 for you · #lobby');
     await enter(kari, 'noise');
     await kari.page.click('.head h1 button');
     await press(kari, 'Leave');
@@ -313,11 +313,12 @@ describe('with accounts', () => {
     await uma.page.evaluate(() => ['/-/mentions', '/cat'].forEach(path => window.liveSocket.js().patch(path)));
     await heading(uma, 'cat');
     await uma.page.click('.side .brand');
+    await uma.page.locator('#home').waitFor();
     await call('ola', 'POST /api/rooms', { name: 'cow', members: ['uma'] });
     await say('ola', 'cow', 'moo');
     await has('Mentions | Rooms | cat | *cow 1 | *dog 2 | lobby | wasp');
     await uma.page.locator('[id="home/cow"]', { hasText: 'moo' }).waitFor();
-    assert.deepEqual(await uma.page.locator('#home .name bdi').allTextContents(), ['cat', 'cow', 'dog', 'lobby', 'wasp']);
+    assert.deepEqual(await uma.page.locator('#home .name bdi').allTextContents(), ['dog', 'cat', 'cow', 'lobby', 'wasp']);
     await uma.context.close();
   });
 
@@ -364,7 +365,7 @@ describe('with accounts', () => {
     });
     const newest = from => rooms.map((_, i) => i).slice(from);
     await lists('.side', [0, ...newest(4)]);
-    await hasTitle(vera, '(1) #lobby');
+    await hasTitle(vera, '(1) 1 for you · #lobby');
     await say('vera', rooms[1], 'again');
     await lists('.side', [0, 1, ...newest(5)]);
     await vera.page.getByRole('link', { name: 'More conversations' }).click();
@@ -424,7 +425,7 @@ describe('in an open cluster', () => {
     await say('Ola', 'lobby', 'an answer', { reply_to: question });
     await priya.open(`${cluster.nodes[0].url}/-/mentions`);
     await shows(priya, '*Mentions @2 | Rooms | *ant | *lobby @1 | old | *zoo @1');
-    await hasTitle(priya, '(2) Mentions');
+    await hasTitle(priya, '(2) 2 for you · Mentions');
     await enter(priya, 'zoo');
     await shows(priya, '*Mentions @1 | Rooms | *ant | *lobby @1 | old | zoo');
   });
