@@ -154,7 +154,8 @@ struct cluster_status {
     char format_waits_for[NODE_NAME_MAX + 1];
     int64_t last_backup_at_ms; /* wall clock of the last good backup; 0: none is known */
     struct trusted_date date;  /* of this node */
-    int64_t reached_ms;        /* for struct directory (chat/credentials.h) */
+    int64_t time_ms; /* the wall clock that the nodes agree on (gossip/node_clocks.h); 0: unknown */
+    int64_t reached_ms; /* for struct directory (chat/credentials.h) */
     size_t members_count, voters, voters_up;
     struct member_status members[MEMBERS_MAX];
     struct histogram fsync; /* us per write of raft's log */

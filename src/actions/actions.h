@@ -29,6 +29,8 @@ bool is_logged_link(const struct credential *link, const struct token_keys *keys
 extern const struct action action_add_program, action_remove_program;
 /* following.c */
 extern const struct action action_follow, action_show_following;
+/* later.c */
+extern const struct action action_save_for_later, action_finish_later;
 
 /* room_actions.c */
 extern const struct action action_create_room, action_open_direct, action_change_room,

@@ -59,6 +59,7 @@
     X(ROUTE_ME, "/api/me", ROUTE_READS, FOR_ACCOUNTS, handle_me)                                  \
     X(ROUTE_MY_EVENTS, "/api/me/events", ROUTE_READS, FOR_API, handle_events)                     \
     X(ROUTE_MY_UNREAD, "/api/me/unread", ROUTE_READS, FOR_SCRIPTS, handle_unread)                 \
+    X(ROUTE_MY_LATER, "/api/me/later", ROUTE_READS, FOR_ACCOUNTS, handle_later)                   \
     X(ROUTE_MY_NOTIFICATIONS, "/api/me/notifications", ROUTE_READS, FOR_SCRIPTS, handle_choices)  \
     X(ROUTE_MY_PUSH, "/api/me/push", ROUTE_READS, FOR_SCRIPTS, handle_device)                     \
     X(ROUTE_PEOPLE, "/api/accounts", ROUTE_READS, FOR_ACCOUNTS, handle_people)                    \
@@ -141,6 +142,10 @@
       reply_account)                                                                              \
     X(ROUTE_PAUSE, "/api/me/pause", ROUTE_PUTS, FOR_ACCOUNTS, action_pause, reply_account)        \
     X(ROUTE_RESUME, "/api/me/pause", ROUTE_DELETES, FOR_ACCOUNTS, action_resume, reply_account)   \
+    X(ROUTE_SAVE_FOR_LATER, "/api/me/later/:number", ROUTE_PUTS, FOR_ACCOUNTS,                    \
+      action_save_for_later, reply_later)                                                         \
+    X(ROUTE_FINISH_LATER, "/api/me/later/:number", ROUTE_DELETES, FOR_ACCOUNTS,                   \
+      action_finish_later, reply_later)                                                           \
     X(ROUTE_MY_PASSWORD, "/api/me/password", ROUTE_WRITES, FOR_ACCOUNTS, action_change_password,  \
       reply_account)                                                                              \
     X(ROUTE_MAKE_TOKEN, "/api/me/token", ROUTE_WRITES, FOR_ACCOUNTS, action_make_token,           \

@@ -95,10 +95,10 @@ static bool take_digits(struct slice text, const char *form, int *values)
     for (size_t i = 0; i < text.len; i++) {
         char c = text.at[i];
         bool is_digit = form[i] == 'd' && c >= '0' && c <= '9';
-        if (!is_digit && c != form[i]) return false;
+        if (form[i] == 'd' ? !is_digit : c != form[i]) return false;
         if (is_digit)
             values[at] = 10 * values[at] + (c - '0');
-        else if (form[i] != 'd')
+        else
             at++;
     }
     return true;
@@ -127,4 +127,28 @@ bool clock_parse_rfc3339(struct slice text, int64_t *wall_ms)
     /* Reject dates such as 30 February. */
     struct civil civil = clock_civil(*wall_ms);
     return civil.year == v[0] && civil.month == v[1] && civil.day == v[2];
+}
+
+bool clock_parse_any_rfc3339(struct slice text, int64_t *wall_ms)
+{
+    char utc[] = "YYYY-MM-DDThh:mm:ss.000Z";
+    enum { DATE_END = 10, SECONDS_END = 19, MS_END = 23 };
+    size_t end = SECONDS_END;
+    if (text.len <= end) return false;
+    memcpy(utc, text.at, end);
+    if (utc[DATE_END] == 't') utc[DATE_END] = 'T';
+    if (text.at[end] == '.') {
+        for (end++; end < text.len && text.at[end] >= '0' && text.at[end] <= '9'; end++)
+            if (end < MS_END) utc[end] = text.at[end];
+        if (end == SECONDS_END + 1) return false;
+    }
+    struct slice zone = slice_skip(text, end);
+    int v[3] = {0}; /* the sign's place, hours and minutes */
+    bool has_zone = slice_is(zone, "Z") || slice_is(zone, "z") || take_digits(zone, "+dd:dd", v) ||
+                    take_digits(zone, "-dd:dd", v);
+    if (!has_zone || v[1] > 23 || v[2] > 59 ||
+        !clock_parse_rfc3339(slice_make(utc, sizeof utc - 1), wall_ms))
+        return false;
+    *wall_ms += (int64_t)(v[1] * 60 + v[2]) * (zone.at[0] == '-' ? 60000 : -60000);
+    return true;
 }

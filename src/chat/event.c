@@ -243,7 +243,8 @@ static void take_event(struct cursor *cursor, struct event *event, uint64_t vers
 static void check_place(struct cursor *cursor, const struct event *event)
 {
     bool may_be_first =
-        event->version >= EVENT_V3 && (is_room_change(event) || is_management_kind(event->kind));
+        event->version >= EVENT_V3 &&
+        (is_room_change(event) || is_management_kind(event->kind) || is_later_kind(event->kind));
     bool is_right_seq = (event->seq == 0) == is_roomless_kind(event->kind) || may_be_first;
     if (event->number == 0 || !is_right_seq || event->seq > event->number)
         fail(cursor, "number or seq is impossible");

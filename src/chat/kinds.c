@@ -154,6 +154,19 @@ static enum chat_rejection check_number(struct slice body)
     return valid_if(slice_to_u64(body, &number));
 }
 
+static enum chat_rejection check_later(struct slice body)
+{
+    uint64_t due_ms;
+    bool is_valid = slice_is(body, "no") || (slice_to_u64(body, &due_ms) && due_ms <= AT_MS_MAX);
+    return is_valid ? CHAT_ACCEPTED : CHAT_DUE_INVALID;
+}
+
+static enum chat_rejection check_due(struct slice body)
+{
+    struct slice owner = slice_cut(&body, ' ');
+    return valid_if(check_sender(owner) == CHAT_ACCEPTED && check_number(body) == CHAT_ACCEPTED);
+}
+
 static enum chat_rejection check_room_retention(struct slice body)
 {
     uint32_t seconds;
@@ -217,6 +230,8 @@ static const struct body nothing_body = {CHECKED(check_nothing, REFERS_TO_NONE)}
 static const struct body expiry_body = {CHECKED(check_expiry, REFERS_BY_SEQ)};
 static const struct body sender_body = {CHECKED(check_sender, REFERS_TO_NONE)};
 static const struct body time_body = {CHECKED(check_number, REFERS_TO_NONE)};
+static const struct body later_body = {CHECKED(check_later, REFERS_TO_NONE)};
+static const struct body due_body = {CHECKED(check_due, REFERS_TO_NONE)};
 static const struct body purge_body = {CHECKED(check_number, REFERS_BY_NUMBER)};
 static const struct body retention_body = {CHECKED(check_retention, REFERS_TO_NONE)};
 static const struct body room_retention_body = {CHECKED(check_room_retention, REFERS_TO_NONE)};

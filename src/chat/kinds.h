@@ -18,6 +18,8 @@
  *   member_removed        one id                                 0
  *   room_marked           "+" or "-", and a mark (membership.h)  0
  *   thread_followed       "yes" or "no"                          the thread's first message
+ *   later_set             DUE_MS, "0" without a time, or "no"    the saved message
+ *   later_due             the owner's id, a blank and DUE_MS     the saved message
  *   messages_expired      "SEQ SENT_MS" of that message          the newest one that expires
  *   room_retention_set    a retention time (deletions.h)         0
  *   room_deleted          empty                                  0
@@ -218,7 +220,11 @@ enum kind_audit {
     X(EVENT_ROOM_ANNOUNCEMENT_SET, "room_announcement_set", 5, SUBJECT_ROOM, BY_MANAGER,           \
       yes_or_no_body, KIND_HARMLESS, LOGS_NEVER, "")                                               \
     X(EVENT_ROOM_GROUP_SET, "room_group_set", FORMAT_GROUPS, SUBJECT_ROOM, BY_MANAGER,             \
-      yes_or_no_body, KIND_HARMLESS, LOGS_NEVER, "")
+      yes_or_no_body, KIND_HARMLESS, LOGS_NEVER, "")                                               \
+    X(EVENT_LATER_SET, "later_set", 5, SUBJECT_MEMBERS, BY_MEMBER, later_body,                     \
+      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                 \
+    X(EVENT_LATER_DUE, "later_due", 5, SUBJECT_MEMBERS, BY_OPERATOR, due_body,                     \
+      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -268,11 +274,17 @@ static inline bool is_management_kind(enum event_kind kind)
     return event_kinds[kind].author == BY_MEMBER || event_kinds[kind].author == BY_MANAGER;
 }
 
-/* Is it part of the conversation? Pages send only these kinds. */
+/* Is it about a person's saved messages? The room's other readers must not learn of it. */
+static inline bool is_later_kind(enum event_kind kind)
+{
+    return kind == EVENT_LATER_SET || kind == EVENT_LATER_DUE;
+}
+
+/* Is it part of the conversation? Pages send only these kinds, and later_set. */
 static inline bool is_conversation_kind(enum event_kind kind)
 {
     return !is_roomless_kind(kind) && !is_management_kind(kind) && !is_deletion_kind(kind) &&
-           kind != EVENT_SLACK_CHANNEL_SET;
+           !is_later_kind(kind) && kind != EVENT_SLACK_CHANNEL_SET;
 }
 
 static inline bool is_published_kind(enum event_kind kind)

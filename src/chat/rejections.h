@@ -112,7 +112,10 @@
     X(CHAT_NO_GROUP, 409, "no_group", "Only a public room can be mentioned as a group.")           \
     X(CHAT_MENTIONS_FULL, 422, "too_many_mentions",                                                \
       "A message can mention up to 20 groups, whose members add up to 800 at most. Mention "       \
-      "fewer, or write @all in the group's own room.")
+      "fewer, or write @all in the group's own room.")                                             \
+    X(CHAT_DUE_INVALID, 422, "invalid_due", "That is not a valid time for a reminder.")            \
+    X(CHAT_LATER_FULL, 409, "too_many_saved",                                                      \
+      "You have saved 1000 messages for later. Mark some as done first.")
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

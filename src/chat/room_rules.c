@@ -215,7 +215,8 @@ static enum chat_rejection judge_management(const struct judging *judging)
     const struct room_card *card = judging->card;
     enum event_kind kind = judging->command->kind;
     struct id_list people;
-    if (kind == EVENT_THREAD_FOLLOWED) return CHAT_ACCEPTED; /* for all who can read the room */
+    if (kind == EVENT_THREAD_FOLLOWED || kind == EVENT_LATER_SET)
+        return CHAT_ACCEPTED; /* for all who can read the room */
     if (kind == EVENT_ROOM_MARKED)
         return unless(account_membership(judging->sender, &card->id) != NULL, CHAT_NOT_MEMBER);
     if (card_is_direct(card)) return CHAT_IS_DIRECT;

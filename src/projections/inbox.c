@@ -5,6 +5,7 @@
 
 #include "base/sorted.h"
 #include "chat/marker.h"
+#include "projections/later.h"
 #include "projections/lines.h"
 
 struct looking { /* one reader in one room */
@@ -48,13 +49,18 @@ static uint64_t position_of(const struct inbox_reader *reader, struct room_key k
     return reader->position(reader, &key);
 }
 
+static bool may_read(const struct inbox_reader *reader, const struct room_row *room)
+{
+    return !room->is_private || account_membership(reader->account, &room->id) != NULL;
+}
+
 /* Returns false if the room has no events, or if the person may not read it. */
 static bool look(struct looking *looking, const struct inbox_reader *reader, uint64_t room)
 {
     const struct room_row *row = projections_room(reader->projections, room);
     if (row == NULL) return false;
     const struct membership *membership = account_membership(reader->account, &row->id);
-    if (membership == NULL && row->is_private) return false;
+    if (membership == NULL && !may_read(reader, row)) return false;
     *looking = (struct looking){.reader = reader,
                                 .tables = reader->projections->tables,
                                 .room = row,
@@ -319,6 +325,37 @@ static void give_replies(const struct looking *looking, const struct named *name
         give_followed(looking, named, row);
 }
 
+/* ---- saved messages ---- */
+
+static struct tree_range saved_in(const struct inbox_reader *reader, uint64_t room)
+{
+    struct later_row key = {.person = short_id(reader->id), .room = room};
+    return tree_range(&reader->projections->tables[TABLE_LATER], &key,
+                      room == INBOX_ALL_ROOMS ? 1 : 2);
+}
+
+static bool is_shown(const struct inbox_reader *reader, const struct later_row *item)
+{
+    return !item->is_erased && sender_id_equal(&item->owner, reader->id) &&
+           may_read(reader, projections_room(reader->projections, item->room));
+}
+
+static int by_due_time(const void *left, const void *right)
+{
+    const struct later_row *a = left, *b = right;
+    if (a->due_ms == b->due_ms) return compare_u64(&b->saved, &a->saved);
+    return b->due_ms == 0 || (a->due_ms != 0 && a->due_ms < b->due_ms) ? -1 : 1;
+}
+
+void inbox_later(struct buf *items, const struct inbox_reader *reader, uint64_t room)
+{
+    struct tree_range saved = saved_in(reader, room);
+    const struct later_row *item;
+    while ((item = tree_next(&saved)) != NULL)
+        if (is_shown(reader, item)) buf_append(items, item, sizeof *item);
+    if (items->len > 0) qsort(items->at, items->len / sizeof *item, sizeof *item, by_due_time);
+}
+
 /* ---- all ---- */
 
 static void give_all(struct looking *looking, unsigned parts, inbox_fn take, void *owner)
@@ -368,6 +405,9 @@ struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
     struct counting counting = {.counts_lines = is_in_room && !looking.is_muted,
                                 .from = first_unread(looking.position, looking.membership)};
     give_all(&looking, INBOX_MENTIONS | INBOX_REPLIES, count_item, &counting);
+    struct tree_range saved = saved_in(reader, room);
+    for (const struct later_row *item; (item = tree_next(&saved)) != NULL;)
+        counting.unread.reminders += item->due_since != 0 && is_shown(reader, item);
     if (counting.from == 0 || !counting.counts_lines) return counting.unread;
     counting.unread.messages =
         inbox_count_lines(reader, looking.room, looking.position, counting.from);
@@ -377,7 +417,7 @@ struct unread inbox_count(const struct inbox_reader *reader, uint64_t room)
 
 static void add_rooms(struct buf *out, const struct tree *table, uint64_t whose)
 {
-    uint64_t key[TREE_KEYS_MAX] = {whose}; /* the room is second in both tables */
+    uint64_t key[TREE_KEYS_MAX] = {whose}; /* the room is second in these tables */
     for (const uint64_t *row; (row = tree_first(table, key, 1)) != NULL;) {
         buf_append(out, &row[1], sizeof *row);
         if (row[1] == UINT64_MAX) break;
@@ -398,6 +438,7 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader)
         if (account == NULL || reader->targets[i].target != EVERYBODY)
             add_rooms(out, &tables[TABLE_MENTIONS], reader->targets[i].target);
     add_rooms(out, &tables[TABLE_FOLLOWERS], short_id(reader->id));
+    add_rooms(out, &tables[TABLE_LATER], short_id(reader->id));
     uint64_t *rooms = (void *)out->at;
     size_t count = out->len / sizeof *rooms, kept = 0;
     if (count > 1) qsort(rooms, count, sizeof *rooms, compare_u64);
@@ -442,6 +483,10 @@ static bool is_mentioned(const struct inbox_reader *reader, uint64_t room,
 
 bool inbox_concerns(const struct inbox_reader *reader, const struct event *event)
 {
+    if (event->kind == EVENT_LATER_DUE) {
+        const struct later_row *item = later_made_due(reader->projections, event);
+        return item != NULL && is_shown(reader, item);
+    }
     struct looking looking;
     struct room_key key = room_key_of(event->room);
     uint64_t room = short_id(&key);

@@ -8,6 +8,7 @@
  *              that an edit has added is unread until they look into its room again
  *   replies    in threads that they follow, or that name them; until they have seen them there. In
  *              a thread that they have marked as unread, its own marker alone decides
+ *   reminders  saved messages that are due (later.h), also in a muted room; until Done or Snooze
  *
  * A name means the account that has it today, in messages since the account got it. So a mention
  * of an outsider in a private room appears when they join, on every node.
@@ -52,6 +53,7 @@ void inbox_rooms(struct buf *out, const struct inbox_reader *reader);
 struct unread {
     uint64_t messages, mentions, replies;
     uint64_t replies_in_room; /* the replies that `messages` counts, too */
+    uint64_t reminders;
 };
 
 /* The seq of the first unread message, or 0 if that is unknown. Messages from before somebody
@@ -93,5 +95,11 @@ void inbox_each(const struct inbox_reader *reader, uint64_t room, unsigned parts
 /* Appends the items of all rooms, struct inbox_item each. */
 void inbox_list(struct buf *items, const struct inbox_reader *reader, unsigned parts);
 
-/* Has this message or edit made an item for the person? Does not ask whether it is read. */
+enum { INBOX_ALL_ROOMS = 0 };
+
+/* Fills an empty buffer with the person's saved messages in one room or all, struct later_row each.
+ * Reminders come first, by their time, and then the others, the last saved first. Uses no marker. */
+void inbox_later(struct buf *items, const struct inbox_reader *reader, uint64_t room);
+
+/* Has this message, edit or later_due made an item for the person? It may be read already. */
 bool inbox_concerns(const struct inbox_reader *reader, const struct event *event);

@@ -16,7 +16,7 @@ static int read_fact(struct fact *fact, struct event_reader *reader)
         ended < event->number)
         return event_reader_get(reader, ended, &fact->about, NULL);
     if (event->kind == EVENT_MESSAGE_EDITED || event->kind == EVENT_MESSAGE_REMOVED ||
-        event->kind == EVENT_MESSAGES_EXPIRED) {
+        event->kind == EVENT_MESSAGES_EXPIRED || event->kind == EVENT_LATER_SET) {
         rv = event_reader_get(reader, event->about, &fact->about, NULL);
         message = &fact->about;
     }

@@ -42,7 +42,7 @@ struct unread summary_of(const struct summary *summary, uint64_t room)
 
 static bool has_any(struct unread unread)
 {
-    return unread.messages + unread.mentions + unread.replies > 0;
+    return unread.messages + unread.mentions + unread.replies + unread.reminders > 0;
 }
 
 static bool put(struct summary *summary, uint64_t room, struct unread unread)
@@ -53,6 +53,7 @@ static bool put(struct summary *summary, uint64_t room, struct unread unread)
     summary->total.mentions += unread.mentions - before.mentions;
     summary->total.replies += unread.replies - before.replies;
     summary->total.replies_in_room += unread.replies_in_room - before.replies_in_room;
+    summary->total.reminders += unread.reminders - before.reminders;
     size_t place = place_of(summary, room), size = sizeof *summary->rows;
     if (!has_any(before)) {
         summary->rows = mem_grow(summary->rows, (summary->count + 1) * size);

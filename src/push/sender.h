@@ -27,10 +27,11 @@ struct push { /* of one message to one device */
     struct sender_id account;
     uint64_t session;      /* number of its event; it stands for the device */
     uint64_t subscription; /* the session's, when the push was last composed */
-    uint64_t number;       /* of the message; 0 for a test */
+    uint64_t number;       /* of the message, or of a later_due; 0 for a test */
     struct room_id room;
     uint64_t topic;   /* a later push with this topic replaces it; 0 = none does */
     bool is_mention;  /* otherwise the person follows the room */
+    bool is_reminder; /* it also counts as a mention */
     uint8_t attempts; /* so far */
     void *test;       /* the owner's, or NULL. A test goes first, and has only one attempt */
 };

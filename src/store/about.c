@@ -25,6 +25,7 @@ static enum chat_rejection judge(const struct principal *principal, const struct
     if (command->kind == EVENT_THREAD_FOLLOWED)
         return message->thread == 0 ? CHAT_ACCEPTED : CHAT_NO_MESSAGE;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return CHAT_REMOVED;
+    if (command->kind == EVENT_LATER_SET) return CHAT_ACCEPTED;
     if (!may_change_message(principal, command, message)) return CHAT_NOT_YOURS;
     if (command->kind == EVENT_REACTION_REMOVED)
         return changes_find_reaction(&changes, command->text) != NULL ? CHAT_ACCEPTED
@@ -119,6 +120,8 @@ int about_check(struct event_reader *reader, const struct principal *principal,
                 struct command *command, struct about_text *text, enum chat_rejection *rejection)
 {
     *rejection = CHAT_ACCEPTED;
+    /* Only the projection decides about it. A rejected one would be sent again for ever. */
+    if (command->kind == EVENT_LATER_DUE) return 0;
     int rv = command->about == 0 ? 0 : check_message(reader, principal, command, text, rejection);
     bool is_reply = command->kind == EVENT_MESSAGE_SENT && command->thread != 0;
     return rv == 0 && *rejection == CHAT_ACCEPTED && is_reply

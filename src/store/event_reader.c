@@ -502,6 +502,7 @@ static bool on_feed_event(void *owner, const struct event *event, struct slice b
     struct feed *feed = reading->feed;
     feed->next = event->number + 1;
     if (!may_read_room(feed->accounts, reading->principal, event->room)) return true;
+    if (is_later_kind(event->kind) && reading->principal->kind != PRINCIPAL_OPERATOR) return true;
     return feed->on_event(feed->owner, event, bytes);
 }
 

@@ -180,7 +180,8 @@ struct feed {
     void *owner;
 };
 
-/* Reads events of all kinds in order, and skips the rooms that the principal may not read. */
+/* Reads events of all kinds in order, and skips the rooms that the principal may not read. Only the
+ * operator gets the events about saved messages. */
 int event_reader_feed(struct event_reader *reader, const struct principal *principal,
                       struct feed *feed);
 

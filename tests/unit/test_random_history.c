@@ -79,6 +79,7 @@ static const char *some_body(const struct fixture *fixture, enum event_kind kind
     if (kind == EVENT_PURGE_ENDED) return body_of("%" PRIu64, chat->deletions.purges[0].number);
     if (kind == EVENT_SETTINGS_SHARED) return body_of("%" PRIu64 " [ui]", chat->last_settings);
     if (kind == EVENT_TIME_SET_BACK) return body_of("%" PRId64, chat->at_ms - 1);
+    if (kind == EVENT_LATER_DUE) return body_of("%032d 1", 0);
     if (kind == EVENT_DESCRIPTION_REMOVED) return DESCRIPTION_SHOWN;
     for (unsigned tries = 0; tries < 1000; tries++) {
         const char *body = bodies[draw(sizeof bodies / sizeof *bodies)];
@@ -152,12 +153,12 @@ static void add_state(struct buf *out, const struct chat *chat)
 }
 
 /* Returns false if the command was rejected, or if its event has changed nothing. The aggregate
- * keeps neither messages nor who follows a thread, and account.c asserts that it knows a kind. */
+ * keeps no messages, followers or saved messages, and account.c asserts that it knows a kind. */
 static bool send_with_effect(struct fixture *fixture, enum event_kind kind)
 {
     enum kind_subject subject = event_kinds[kind].subject;
     if (subject == SUBJECT_TALK || subject == SUBJECT_MESSAGE || subject == SUBJECT_ACCOUNT ||
-        kind == EVENT_THREAD_FOLLOWED)
+        kind == EVENT_THREAD_FOLLOWED || is_later_kind(kind))
         return send_kind(fixture, kind);
     LOCAL_BUF(before, STATE_MAX);
     LOCAL_BUF(after, STATE_MAX);

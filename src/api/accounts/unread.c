@@ -28,6 +28,7 @@ static void add_rooms(struct buf *out, const struct web_thread *thread, const st
         const struct room_card *card =
             catalog_find_id(thread->catalog, &projections_room(reader.projections, row->room)->id);
         if (card == NULL) continue; /* it was deleted a moment ago */
+        if (row->unread.messages + row->unread.mentions + row->unread.replies == 0) continue;
         json_open(out, NULL);
         json_add_text(out, "room", card->key);
         json_add_u64(out, "messages", row->unread.messages);
@@ -36,6 +37,7 @@ static void add_rooms(struct buf *out, const struct web_thread *thread, const st
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
+    json_add_u64(out, "reminders", summary.total.reminders);
     summary_close(&summary);
 }
 

@@ -119,6 +119,7 @@ static uint64_t topic_of(const struct audience *audience, const struct push *pus
                          const struct event *message)
 {
     const struct room_card *card = catalog_find_id(audience->view->catalog, &push->room);
+    if (push->is_reminder) return 0;
     if (push->is_mention && message->thread == 0 && (card == NULL || !card_is_direct(card)))
         return 0;
     uint64_t parts[] = {push->session, hash_keyed(&push->room, sizeof push->room), message->thread};
@@ -171,6 +172,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
     size_t count = audience->followers.len / sizeof *followers;
     struct push push = {.number = message->number, .is_mention = true};
     push.room = room_id_of(message->room);
+    push.is_reminder = message->kind == EVENT_LATER_DUE;
     bool mentions = projections_may_notify(&audience->view->projections, message);
     for (size_t i = 0; mentions && i < audience->people.len / sizeof *people; i++) {
         struct inbox_reader *reader = &people[i];
@@ -178,7 +180,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
         if (inbox_concerns(reader, message))
             add_devices(audience, reader->account, push, message, sender);
     }
-    if (is_only_in_thread(message)) return;
+    if (push.is_reminder || is_only_in_thread(message)) return;
     push.is_mention = false;
     for (size_t i = sorted_place(&push.room, followers, count, sizeof *followers, id_compare);
          i < count && id_compare(&followers[i].room, &push.room) == 0; i++) {
@@ -235,12 +237,13 @@ static bool is_wanted(const struct recipient *recipient, const struct push *push
 {
     const struct account *account = recipient->account;
     const struct membership *membership = account_membership(account, &push->room);
-    unsigned flags = membership == NULL ? 0 : membership->flags;
+    unsigned flags = membership == NULL || push->is_reminder ? 0 : membership->flags;
     struct room_key room = room_key_of_id(&push->room);
     int64_t now_ms = clock_wall_ms();
     if ((flags & MEMBERSHIP_SILENCED) != 0 || now_ms - event->at_ms > PUSH_AGE_MAX_MS ||
         account_is_quiet(account, recipient->audience->zones, now_ms))
         return false;
+    if (push->is_reminder) return inbox_concerns(reader, event);
     if (push->is_mention) {
         struct search_for search = {.message = event};
         inbox_each(reader, short_id(&room), INBOX_MENTIONS | INBOX_DIRECT | INBOX_REPLIES,
@@ -276,14 +279,17 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
     struct topic_state *state = &audience->topics[push->topic % AUDIENCE_TOPICS];
     bool is_merged = push->topic != 0 && state->topic == push->topic;
     struct sender_id payer = payer_of(push);
-    struct event event;
+    struct event event, due;
     struct changes changes;
     if (is_merged && state->newest > push->number &&
         read_message(recipient, state->newest, &event, &changes))
         return PUSH_NEVER;
-    if (!read_message(recipient, push->number, &event, &changes)) return PUSH_NEVER;
+    if (push->is_reminder && event_reader_get(audience->reader, push->number, &due, NULL) != 0)
+        return PUSH_NEVER;
+    if (!read_message(recipient, push->is_reminder ? due.about : push->number, &event, &changes))
+        return PUSH_NEVER;
     struct inbox_reader reader = reader_of(audience, recipient->account);
-    if (!is_wanted(recipient, push, &event, &reader)) return PUSH_NEVER;
+    if (!is_wanted(recipient, push, push->is_reminder ? &due : &event, &reader)) return PUSH_NEVER;
     if (is_active(recipient)) return push->is_mention ? PUSH_LATER : PUSH_NEVER;
     if (!push->is_mention && push->attempts == 0 &&
         rate_take(&audience->followed_rate, &payer, clock_ms()) > 0)
@@ -297,13 +303,15 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
     payload_add(&message->payload,
                 &(struct payload){.message = &event,
                                   .wording = changes_wording(&changes, &event),
+                                  .reminder = push->is_reminder ? &due : NULL,
                                   .card = recipient->card,
                                   .accounts = view->accounts,
                                   .to = recipient->account,
                                   .is_merged = push->topic != 0,
                                   .is_bare = recipient->has_lapsed,
                                   .origin = message->to.origin,
-                                  .badge = summary.total.mentions + summary.total.replies});
+                                  .badge = summary.total.mentions + summary.total.replies +
+                                           summary.total.reminders});
     summary_close(&summary);
     return PUSH_NOW;
 }

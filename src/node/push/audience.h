@@ -6,6 +6,8 @@
  * waits. A followed room pushes at most once a minute. A direct conversation or a thread pushes
  * at most every ten seconds, and only its newest message.
  *
+ * A due reminder is pushed like a mention, but also in a silenced room.
+ *
  * For the push thread.
  */
 #pragma once
@@ -45,7 +47,7 @@ void audience_close(struct audience *audience);
 
 /* Brings the lists up to date with the view. */
 void audience_update(struct audience *audience);
-/* Adds the pushes for this message to the sender. Call it within a transaction of the reader. */
+/* Adds the pushes for this message or later_due. Call it within a transaction of the reader. */
 void audience_add(struct audience *audience, const struct event *message, struct sender *sender);
 /* Adds a test. Returns false if there is no such subscription, or its service is not listed. */
 bool audience_add_test(struct audience *audience, const struct push *push, struct sender *sender);

@@ -27,6 +27,7 @@ static void add_cut(struct buf *out, const char *key, struct slice text, size_t 
 static void add_title(struct buf *out, const struct payload *payload)
 {
     size_t people = payload->card->state.people.len / sizeof(struct sender_id);
+    if (payload->reminder != NULL) buf_add(out, slice_of("Reminder: "));
     buf_add(out, accounts_author(payload->accounts, payload->message).name);
     if (people > 2)
         buf_printf(out, " to you and %zu %s", people - 2, people == 3 ? "other" : "others");
@@ -51,6 +52,8 @@ static void add_body(struct buf *out, const struct payload *payload)
 void payload_add(struct buf *out, const struct payload *payload)
 {
     uint64_t number = payload->message->number;
+    const struct event *reminder = payload->reminder;
+    struct slice bare_title = slice_from(reminder != NULL ? "Reminder" : "New message");
     LOCAL_BUF(text, PREVIEW_MAX + FILE_SUMMARY_MAX);
     buf_printf(out, "{\"web_push\":8030,\"app_badge\":%" PRIu64, payload->badge);
     if (payload->is_merged && !payload->is_bare) {
@@ -60,13 +63,15 @@ void payload_add(struct buf *out, const struct payload *payload)
     }
     buf_add(out, slice_of(",\"notification\":{"));
     add_title(&text, payload);
-    add_cut(out, "title", payload->is_bare ? slice_of("New message") : buf_slice(&text), TITLE_MAX);
-    buf_printf(out, ",\"tag\":\"livetea %" PRIu64 "\",\"navigate\":\"", number);
+    add_cut(out, "title", payload->is_bare ? bare_title : buf_slice(&text), TITLE_MAX);
+    buf_printf(out, ",\"tag\":\"livetea %" PRIu64, number);
+    if (reminder != NULL) buf_printf(out, " reminder-%" PRIu64, reminder->number);
+    buf_add(out, slice_of("\",\"navigate\":\""));
     json_add_escaped(out, payload->origin);
     json_add_escaped(out, payload->is_bare ? slice_of("/") : payload->card->path);
     if (!payload->is_bare) buf_printf(out, "/%" PRIu64, number);
     buf_printf(out, "\",\"timestamp\":%" PRId64 ",\"app_badge\":\"%" PRIu64 "\"",
-               payload->message->at_ms, payload->badge);
+               reminder != NULL ? reminder->at_ms : payload->message->at_ms, payload->badge);
     buf_reset(&text);
     add_body(&text, payload);
     add_cut(out, "body", buf_slice(&text), BODY_MAX);

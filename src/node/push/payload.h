@@ -6,6 +6,7 @@
  *    "body":"Lunch?"}}
  *
  * With a member "conversation", its notification replaces earlier ones that have the same.
+ * A reminder's tag is like "livetea 48214 reminder-48990", so it never counts as a repeat.
  */
 #pragma once
 #include "chat/accounts.h"
@@ -13,14 +14,15 @@
 
 struct payload {
     const struct event *message;
-    struct wording wording; /* its newest one */
+    struct wording wording;       /* its newest one */
+    const struct event *reminder; /* the later_due, or NULL */
     const struct room_card *card;
     const struct accounts *accounts;
     const struct account *to;
     bool is_merged;      /* by its room and thread */
     bool is_bare;        /* names no sender and no room, and has no text */
     struct slice origin; /* at which the device opens the chat */
-    uint64_t badge;      /* the person's unread mentions and replies */
+    uint64_t badge;      /* the person's unread mentions and replies, and due reminders */
 };
 
 /* `out` is empty, and takes PUSH_PAYLOAD_MAX bytes. The text is cut to fit. */

@@ -86,10 +86,11 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     struct push_thread *thread = owner;
     struct event event;
     if (number > thread->view->projections.number) return false;
-    if (event_decode(&event, bytes, NULL) == 0 && is_message(&event) && !event.is_erased) {
+    if (event_decode(&event, bytes, NULL) == 0 &&
+        (is_message(&event) || event.kind == EVENT_LATER_DUE) && !event.is_erased) {
         int64_t age_ms = clock_wall_ms() - event.at_ms, delay_ms = thread->config->push.delay_ms;
         /* After a wrong clock, events may have times far ahead. Those do not wait. */
-        if (age_ms < delay_ms && age_ms > -delay_ms) return false;
+        if (is_message(&event) && age_ms < delay_ms && age_ms > -delay_ms) return false;
         if (age_ms < PUSH_AGE_MAX_MS) audience_add(&thread->audience, &event, thread->sender);
     }
     thread->next = number + 1;

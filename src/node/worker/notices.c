@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "chat/changes.h"
 #include "chat/file_names.h"
 #include "chat/marker.h"
 #include "pages/markup.h"
@@ -12,6 +13,7 @@ enum { NOTICE_MAX = 6 * PREVIEW_MAX + 2 * HTTP_LINE_MAX };
 
 struct notice {
     uint64_t number;
+    uint64_t reminder; /* number of the later_due, or 0 */
     struct slice room, sender;
     struct wording wording;
     struct slice preview; /* is shown if the wording is empty; it has no marks */
@@ -19,11 +21,12 @@ struct notice {
 };
 
 static bool is_unwanted(const struct live *live, const struct account *account,
-                        const struct room_card *card)
+                        const struct room_card *card, const struct notice *notice)
 {
     if (account == NULL || card == NULL) return false;
     const struct membership *membership = account_membership(account, &card->id);
-    return (membership != NULL && (membership->flags & MEMBERSHIP_SILENCED) != 0) ||
+    return (notice->reminder == 0 && membership != NULL &&
+            (membership->flags & MEMBERSHIP_SILENCED) != 0) ||
            account_is_quiet(account, live->host->zones, live_wall_ms(live));
 }
 
@@ -53,12 +56,13 @@ static void tell(const struct live *live, const struct notice *notice)
     const struct accounts *accounts = page_accounts(live->host);
     const struct room_card *card = catalog_find(page_catalog(live->host), notice->room);
     if (!may_read_room(accounts, &live->session->principal, notice->room) ||
-        is_unwanted(live, account, card))
+        is_unwanted(live, account, card, notice))
         return;
     LOCAL_BUF(json, NOTICE_MAX);
     LOCAL_BUF(part, PREVIEW_MAX);
     buf_add_char(&json, '{');
     json_add_u64(&json, "number", notice->number);
+    if (notice->reminder != 0) json_add_u64(&json, "reminder", notice->reminder);
     side_add_path(&part, notice->room);
     json_add_text(&json, "room", buf_slice(&part));
     json_add_text(&json, "sender", notice->sender);
@@ -77,16 +81,31 @@ static void tell(const struct live *live, const struct notice *notice)
     channel_push(live->channel, "notice", buf_slice(&json));
 }
 
-void notices_tell_mention(const struct live *live, const struct event *event)
+static void tell_event(const struct live *live, const struct event *event, struct wording wording,
+                       uint64_t reminder)
 {
     LOCAL_BUF(files, FILE_SUMMARY_MAX);
-    bool has_text = event->body.len > 0; /* a direct message or a reply may have only files */
+    bool has_text = wording.text.len > 0; /* a direct message or a reply may have only files */
     if (!has_text) file_names_add_summary(&files, event->files);
     tell(live, &(struct notice){.number = is_message(event) ? event->number : event->about,
                                 .room = event->room,
                                 .sender = accounts_author(page_accounts(live->host), event).name,
-                                .wording = event_wording(event),
+                                .reminder = reminder,
+                                .wording = wording,
                                 .preview = buf_slice(&files)});
+}
+
+void notices_tell_mention(const struct live *live, const struct event *event)
+{
+    struct message saved;
+    struct changes changes;
+    if (event->kind != EVENT_LATER_DUE) {
+        tell_event(live, event, event_wording(event), 0);
+    } else if (page_message(live, event->about, &saved)) {
+        if (changes_read(&changes, saved.event.changes) && !changes.is_removed)
+            tell_event(live, &saved.event, changes_wording(&changes, &saved.event), event->number);
+        message_drop(&saved);
+    }
 }
 
 /* ---- followed rooms ---- */

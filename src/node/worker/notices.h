@@ -9,6 +9,7 @@
 #include "node/thread_messages.h"
 #include "pages/page.h"
 
+/* Takes a message, an edit or a later_due. */
 void notices_tell_mention(const struct live *live, const struct event *event);
 /* Tells the page of the last message in each room that it follows, if that is new and unread. */
 void notices_tell_followed(const struct live *live, const struct overview *overview);

@@ -11,6 +11,7 @@
 #include "chat/ts.h"
 #include "cluster/replicate/forward.h"
 #include "node/worker/rooms.h"
+#include "projections/later.h"
 #include "store/about.h"
 #include "store/read_all.h"
 
@@ -119,12 +120,26 @@ static void join_and_finish(struct command_msg *msg)
     if (!waits) finish(msg);
 }
 
+/* Only the projection counts a person's saved messages, in the order of the log. */
+static void on_saved(void *owner, int status)
+{
+    struct command_msg *msg = owner;
+    (void)status; /* later_was_refused allows for late projections */
+    if (later_was_refused(&msg->thread->projections, &msg->request.command, msg->response.number))
+        msg->response =
+            (struct command_response){.kind = RESPONSE_REJECTED, .rejection = CHAT_LATER_FULL};
+    finish(msg);
+}
+
 static void deliver(struct web_thread *thread, struct command_msg *msg)
 {
     if (msg->response.kind != RESPONSE_REJECTED)
         histogram_add(&thread->counters.command_duration, (clock_ns() - msg->started_ns) / 1000);
     if (wants_to_join(msg))
         join_and_finish(msg);
+    else if (msg->request.command.kind == EVENT_LATER_SET &&
+             msg->response.kind == RESPONSE_ACCEPTED)
+        web_thread_await_projections(thread, on_saved, msg);
     else
         finish(msg);
 }

@@ -108,6 +108,7 @@ static void take_report(struct web_thread *thread, struct report *report)
     report_unref(before);
     if (thread->sweeper != NULL) sweeper_look(thread->sweeper);
     if (thread->number == 0) first_admin_look(thread);
+    if (thread->number == 0) reminders_look(thread);
 }
 
 /* Has somebody another name or picture? A name also ceases to mean somebody who is deactivated. */

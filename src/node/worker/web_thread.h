@@ -9,6 +9,7 @@
  *     viewers       what the LiveView engine needs from its thread
  *     sessions      closes the sockets of people who have lost access
  *     sweeper       deletes expired messages, and those of a purge
+ *     reminders     makes reminders due
  *     history       reads and searches, and waits for the store
  *     background    reads on libuv's pool, timers
  *     src/api       answers to HTTP requests
@@ -27,6 +28,7 @@
 #include "node/thread_messages.h"
 #include "node/worker/background.h"
 #include "node/worker/first_admin.h"
+#include "node/worker/reminders.h"
 #include "web/conn.h"
 #include "web/gzip.h"
 
@@ -53,6 +55,7 @@ struct web_thread {
     struct rooms *rooms;
     struct viewers *viewers;
     struct sweeper *sweeper; /* NULL except in the first thread */
+    struct reminders reminders;
     struct first_admin first_admin;
     struct web_counters counters;
     /* The newest ones, or NULL if there are none yet. Valid for one turn of the loop. */

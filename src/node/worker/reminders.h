@@ -1,0 +1,18 @@
+/* Sends later_due for each reminder whose time has come (projections/later.h), as the operator.
+ *
+ * It works only while its node leads. All that it needs is in the projections, so another leader or
+ * a later run sends whatever is left. The first web thread does this.
+ */
+#pragma once
+#include "base/slice.h"
+
+struct web_thread;
+
+struct reminders { /* begins as zeros */
+    bool is_busy, has_failed;
+    size_t open;       /* commands without a response */
+    int64_t latest_ms; /* the latest time among the reminders of this round */
+};
+
+/* Begins a round if a reminder's time has come. Call it with each report. */
+void reminders_look(struct web_thread *thread);

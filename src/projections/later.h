@@ -1,0 +1,24 @@
+/* The projection of Later: the messages that people have saved, with or without a reminder.
+ *
+ * A reminder becomes due by an event, later_due, so that all nodes and devices agree. That event
+ * counts only while its item waits for the same time, and only if it is not dated earlier. So a
+ * second leader, a snooze under way or one wrong clock changes nothing. time_set_back makes the
+ * reminders wait again that a wrong date has made due.
+ *
+ * An item goes with its message, with its owner's place in a private room, and with the erasure of
+ * its owner's account. A full list ignores a later_set for another message.
+ *
+ * People read their items through inbox_later in inbox.h, which checks access. Pure.
+ */
+#pragma once
+#include "projections/projections.h"
+
+enum { LATER_MAX = 1000 }; /* items of one person */
+
+/* Returns the item that is due because of this event, or NULL. Takes any event. */
+const struct later_row *later_made_due(const struct projections *projections,
+                                       const struct event *event);
+/* Did a full list ignore this later_set, which has made the event `number`? If the projections lack
+ * that event, the answer is what they would do now. */
+bool later_was_refused(const struct projections *projections, const struct command *command,
+                       uint64_t number);
