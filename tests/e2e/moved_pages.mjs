@@ -153,6 +153,25 @@ describe('a page that has moved', () => {
       assert.equal((await twin.open('/')).path, '/-/sign-in');
     });
 
+    test(`pauses and signs out from the menu at ${host} host`, limit, async () => {
+      const tab = await move(await visit('/lobby'), target()),
+        twin = await twinOf(tab);
+      await tab.page.click('.foot .me');
+      await press(tab, 'Pause notifications');
+      await press(tab, 'Pause');
+      await tab.page.locator('#paused').waitFor();
+      assert.match(await me(), /paused_until/);
+      await must(far, 'DELETE /api/me/pause', kari);
+      await tab.page.fill('#compose', 'a private draft');
+      await tab.page.evaluate(() => (window.confirm = () => true));
+      await tab.page.click('.foot .me');
+      await press(tab, 'Sign out');
+      await tab.page.locator('#sign-in-form').waitFor();
+      await cluster.level();
+      assert.equal((await twin.open('/')).path, '/-/sign-in');
+      assert.doesNotMatch(JSON.stringify(await tab.context.storageState()), /private draft/);
+    });
+
     test(`saves a picture at ${host} host`, limit, async () => {
       const tab = await move(await visit('/-/settings'), target()),
         old = await me();
@@ -162,6 +181,13 @@ describe('a page that has moved', () => {
       assert.notEqual(await me(), old);
     });
   }
+
+  test('finds the administration, and opens it at its new node', limit, async () => {
+    const { page } = await move(await visit('/lobby'), near);
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('admin\n');
+    await page.waitForURL(`${near.link.url}/-/admin`);
+  });
 
   test('saves a name at another host, although that closes its socket', limit, async () => {
     const tab = await move(await visit('/-/settings'), far);
@@ -289,6 +315,7 @@ describe('a page that has moved', () => {
     assert.ok(!kept.includes(reply[4].response.token.slice(12, 50)));
     reach(home, far);
     await tab.page.locator('.foot .me').click();
+    await press(tab, 'Settings');
     await tab.page.locator('#status-text').waitFor();
     assert.equal(tab.page.url(), `${home.link.url}/-/settings`);
   });
