@@ -34,16 +34,47 @@ static unsigned anybody(struct company *company)
     return (unsigned)draw(&company->chance, PEOPLE);
 }
 
+/* Fails the seed unless the list's groups have exactly the people whom the oracle expects. */
+static void check_groups(struct company *company, const struct command *command)
+{
+    const struct oracle *oracle = &company->oracle;
+    for (size_t i = 0; i < oracle->people_count; i++) {
+        const struct oracle_person *person = &oracle->people[i];
+        struct slice words = command->text, list = command->mentions;
+        bool is_expected = false, is_listed = false;
+        while (words.len > 0) {
+            struct slice word = slice_cut(&words, ' ');
+            is_expected |= slice_take(&word, "@") && oracle_is_in_group(oracle, person, word);
+        }
+        for (struct mention one; mentions_next(&list, &one);)
+            for (size_t at = 0; one.kind == MENTION_GROUP && at < one.ids.len;
+                 at += sizeof person->id)
+                is_listed |= sender_id_equal((const void *)(one.ids.at + at), &person->id);
+        company->totals->facts[GROUPED] += is_listed;
+        if (is_listed != is_expected)
+            errmsg_set(&company->stale, "the groups of '%.*s' wrongly %s %s",
+                       (int)command->text.len, command->text.at, is_listed ? "reach" : "miss",
+                       person->login);
+    }
+}
+
 /* The first node's accounts may be behind. A node that has not heard of format 4 makes no list. */
 static void resolve(struct buf *list, struct company *company, const struct command *command)
 {
-    const struct accounts *accounts = PICK(company, company->replicas).chat.accounts;
+    const struct chat *chat = &PICK(company, company->replicas).chat;
+    struct command listed = *command;
+    LOCAL_BUF(found, MENTION_LIST_MAX);
     struct sender_id active[] = {company_id((unsigned)draw(&company->chance, 2)), company_id(2),
                                  company_id(3)};
-    if (company->format >= 4 && accounts_enabled(accounts) && command_may_mention(command) &&
-        draw_chance(&company->chance, 90))
-        mentions_resolve(list, command, accounts,
-                         slice_make(active, draw(&company->chance, 4) * sizeof *active));
+    if (company->format < 4 || !accounts_enabled(chat->accounts) || !command_may_mention(command) ||
+        draw_chance(&company->chance, 10))
+        return;
+    (void)mentions_find(&found, command, chat->accounts, chat->catalog,
+                        (struct wording){.number = 0});
+    listed.mentions = buf_slice(&found);
+    if (chat->number == company->oracle.number) check_groups(company, &listed);
+    mentions_add_active(list, &listed, chat->accounts,
+                        slice_make(active, draw(&company->chance, 4) * sizeof *active));
 }
 
 static void submit(struct company *company, unsigned person, struct command command)
@@ -101,8 +132,8 @@ void company_found(struct company *company)
 
 static void write_text(struct doing *doing)
 {
-    static const char *const others[] = {"tea",     "tea",     "@all", "@here",
-                                         "@nobody", "`@kari`", "@OLA,"};
+    static const char *const others[] = {"tea",     "tea",   "@all", "@here", "@nobody",
+                                         "`@kari`", "@OLA,", "@tea", "@tea",  "@coffee"};
     struct company *company = doing->company;
     for (uint64_t left = draw_between(&company->chance, 1, 3); left > 0; left--) {
         uint64_t dice = draw(&company->chance, 10);
@@ -225,6 +256,14 @@ static void mark(struct doing *doing)
     buf_add(doing->text, slice_from(PICK(doing->company, marks)));
 }
 
+static void switch_group(struct doing *doing)
+{
+    doing->person = OPERATOR;
+    buf_reset(doing->room);
+    buf_add(doing->room, slice_from(room_keys[draw(&doing->company->chance, OPEN_ROOMS)]));
+    buf_add(doing->text, slice_from(draw_chance(&doing->company->chance, 80) ? "yes" : "no"));
+}
+
 /* ---- accounts ---- */
 
 static void manage(struct doing *doing)
@@ -255,6 +294,7 @@ static const struct {
              {14, EVENT_MEMBERS_ADDED, name_member},
              {10, EVENT_MEMBER_REMOVED, name_member},
              {8, EVENT_ROOM_MARKED, mark},
+             {8, EVENT_ROOM_GROUP_SET, switch_group},
              {6, EVENT_NAME_SET, manage},
              {1, EVENT_ACCOUNT_DEACTIVATED, manage},
              {4, EVENT_ACCOUNT_ACTIVATED, manage},

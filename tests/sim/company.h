@@ -19,6 +19,7 @@ enum { PEOPLE = 5, REPLICAS = 3, COMPANY_EVENTS = 1024 };
     X(FOREIGN_CHECKPOINTS, "checkpoints of another history") \
     X(FETCHED_ERASED, "events fetched without a body")       \
     X(LISTS, "texts with a list of mentions")                \
+    X(GROUPED, "people reached through a group")             \
     X(RESTORES, "restores")                                  \
     X(WIPES, "wipes")
 
@@ -56,7 +57,7 @@ struct company {
     struct tour tour;
     struct oracle oracle;
     struct read_markers *markers; /* all replicas have the same */
-    struct errmsg stale;          /* about the first live summary that was wrong; else empty */
+    struct errmsg stale;          /* about the first wrong live summary or group; else empty */
     struct company_totals *totals;
 };
 

@@ -138,9 +138,19 @@ static void take_members(struct oracle *oracle, size_t room, const struct event 
         change_member(&person_of(oracle, &id)->in[room], event);
 }
 
+bool oracle_is_in_group(const struct oracle *oracle, const struct oracle_person *person,
+                        struct slice key)
+{
+    for (size_t i = 0; i < oracle->rooms_count; i++)
+        if (slice_is(key, oracle->rooms[i].key))
+            return oracle->rooms[i].is_group && person->is_active && person->in[i].since != 0;
+    return false;
+}
+
 static void delete_room(struct oracle *oracle, size_t room, uint64_t number)
 {
     oracle->rooms[room].gone_number = number;
+    oracle->rooms[room].is_group = false;
     for (size_t i = 0; i < oracle->people_count; i++)
         oracle->people[i].in[room] = (struct oracle_member){.since = 0};
 }
@@ -224,10 +234,11 @@ static void read_list(const struct oracle *oracle, struct oracle_message *messag
                       struct slice list)
 {
     for (struct mention one; mentions_next(&list, &one);) {
-        if (one.kind != MENTION_PERSON && !is_in_room(oracle, message)) continue;
+        bool is_named = one.kind == MENTION_PERSON || one.kind == MENTION_GROUP;
+        if (!is_named && !is_in_room(oracle, message)) continue;
         if (one.kind == MENTION_ALL) add_word(message, slice_of("all"), slice_of(""));
         for (size_t at = 0; at < one.ids.len; at += sizeof(struct sender_id))
-            add_meant(message, one.ids.at + at, one.kind == MENTION_PERSON);
+            add_meant(message, one.ids.at + at, is_named);
     }
 }
 
@@ -313,6 +324,7 @@ void oracle_take(struct oracle *oracle, const struct event *event)
     case EVENT_MESSAGE_SENT: take_message(oracle, room, event); break;
     case EVENT_THREAD_FOLLOWED: take_choice(oracle, event); break;
     case EVENT_MESSAGES_EXPIRED: oracle->rooms[room].gone_number = event->about; break;
+    case EVENT_ROOM_GROUP_SET: oracle->rooms[room].is_group = slice_is(event->body, "yes"); break;
     case EVENT_ROOM_DELETED: delete_room(oracle, room, event->number); break;
     case EVENT_ROOM_CREATED:
     case EVENT_MEMBERS_ADDED:

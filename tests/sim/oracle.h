@@ -5,7 +5,8 @@
  * were written, while most nodes see some bodies only after their erasure.
  *
  * Its parser knows only the texts that the simulations write: ASCII words between single blanks.
- * If a text has a stored list of mentions, the oracle believes that list.
+ * If a text has a stored list of mentions, the oracle believes that list. company.c compares
+ * the groups in a new list with oracle_is_in_group.
  */
 #pragma once
 #include "chat/event.h"
@@ -15,7 +16,7 @@ enum { ORACLE_ROOMS = 40, ORACLE_WORDS = 12, ORACLE_WORD_SIZE = 48 };
 struct oracle_room {
     char key[ROOM_MAX + 1];
     struct room_key marker;
-    bool is_private, is_direct;
+    bool is_private, is_direct, is_group;
     uint64_t gone_number; /* messages up to this event are deleted */
 };
 
@@ -93,6 +94,9 @@ uint64_t oracle_position(const struct oracle *oracle, const struct sender_id *pe
                          struct room_key key);
 /* Is it neither removed nor deleted? */
 bool oracle_is_there(const struct oracle *oracle, const struct oracle_message *message);
+/* Does a mention of the room with this key reach the person now? */
+bool oracle_is_in_group(const struct oracle *oracle, const struct oracle_person *person,
+                        struct slice key);
 /* Can the person open a page? */
 bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *person);
 
