@@ -65,14 +65,15 @@ export class Actions {
     const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = mayWrite && Lines.isOwn(line);
     const hasBox = box.lines === line.parentElement; // the room's box may be hidden behind the pins
     const hasThreads = mayWrite && Actions.haveThreads, isPinned = !!line.querySelector(".pinned");
+    const mayPost = !document.getElementById("audience"); // in an announcement room, few may
     // Only the replies of others count, and only in a thread that can be followed.
     const mayWait = !isOwn && number !== box.thread && !!document.getElementById("follow-form");
     const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
     /** @type {[unknown, string, () => void][]} */
     const rows = [
       [isOwn && hasBox, "Edit", () => this.edit(line)],
-      [hasThreads && hasBox, "Quote", () => this.quote(line)],
-      [hasThreads, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
+      [hasThreads && hasBox && (mayPost || box.isThread), "Quote", () => this.quote(line)],
+      [hasThreads && mayPost, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
       [People.haveAccounts && hasBox && (!box.isThread || mayWait), "Mark unread", () => this.markUnread(line.id)],
       [true, "Forward", () => this.onForward(line, link)],

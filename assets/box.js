@@ -2,6 +2,7 @@
 import { Ask } from "./ask.js";
 import { Chosen } from "./chosen.js";
 import { commandIn, commandWarning, features } from "./commands.js";
+import { crowdOf } from "./crowd.js";
 import { Format } from "./format.js";
 import { isLost } from "./keys.js";
 import { Lines } from "./lines.js";
@@ -294,7 +295,7 @@ export class Box {
   }
 
   /** Sends the text, once what was pasted has its marks. A command opens its feature, or asks
-   * before it is sent. */
+   * before it is sent. A text that notifies many people asks, too. */
   async submit() {
     const { place } = this;
     if (this.paste.pending) await this.paste.pending;
@@ -308,6 +309,12 @@ export class Box {
       if (open && open({ rest: text.trim().slice(command.length).trim(), box: this, done }) !== false) return;
       const answer = await Ask.show({ title: "Send this as a message?", quote: text,
         text: commandWarning(command), yes: "Send" });
+      if (answer === null || text !== this.text) return;
+    }
+    const crowd = place === this.place && crowdOf(this);
+    if (crowd) {
+      const answer = await Ask.show({ title: "Notify everybody in this room?", quote: text,
+        text: `${crowd} people are in this room.`, yes: "Send" });
       if (answer === null || text !== this.text) return;
     }
     if (place === this.place) this.send();
@@ -356,7 +363,7 @@ export class Box {
   /** Adds what came before the box was there. @param {Typed[]} typed */
   type(typed) {
     for (const [i, { text, files }] of typed.entries()) {
-      if (i && commandIn(this.text)) this.text += "\n"; // it stays a draft
+      if (i && (commandIn(this.text) || crowdOf(this))) this.text += "\n"; // it stays a draft
       else if (i) this.send();
       this.text += text;
       if (files.length) this.chosen.add(files);

@@ -3,9 +3,11 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/markup/groups.h"
 #include "pages/person.h"
 
-enum { OWN_RULES_MAX = 1024 };
+/* Each name of each group takes a selector. */
+enum { OWN_RULES_MAX = 1024 + 16 * JOINED_ROOMS_MAX * (ROOM_NAMES_MAX + 1) };
 
 void visitor_mount(struct visitor *visitor, struct live *live, const struct sidebar *sidebar)
 {
@@ -67,11 +69,31 @@ static void add_own_rules(struct buf *out, const struct visitor *visitor)
     if (out->len > start) buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
 }
 
+/* Highlights the mentions of the reader's groups, under each name that they have had. */
+static void add_group_rule(struct buf *out, const struct live *live)
+{
+    const struct account *reader = page_account(live);
+    size_t start = out->len;
+    for (size_t i = 0; reader != NULL && i < reader->memberships_count; i++) {
+        if ((reader->memberships[i].flags & MEMBERSHIP_PRIVATE) != 0) continue;
+        const struct room_card *card =
+            catalog_find_id(page_catalog(live->host), &reader->memberships[i].room);
+        if (card == NULL || !card->state.is_group || card->state.is_archived) continue;
+        for (struct slice name = card->key, rest = card->state.names; name.len > 0;
+             name = slice_cut(&rest, ' ')) {
+            buf_add(out, slice_from(out->len > start ? ",.body ." : ".body ."));
+            name_add_class(out, group_hash(name));
+        }
+    }
+    if (out->len > start) buf_add(out, slice_of("{background:var(--leaf);color:var(--on-leaf)}"));
+}
+
 static void fill_style(struct visitor_view *view, const struct visitor *visitor, struct slice css)
 {
     const struct live_get *get = visitor->live->get;
     LOCAL_BUF(own, OWN_RULES_MAX);
     add_own_rules(&own, visitor);
+    add_group_rule(&own, visitor->live);
     view->style_nonce = slice_from(get != NULL && get->style_nonce != NULL ? get->style_nonce
                                                                            : visitor->style_nonce);
     view->own_rules.text = arena_keep(&view->mine.arena, buf_slice(&own));

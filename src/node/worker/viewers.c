@@ -619,6 +619,17 @@ const struct live_host *viewers_host(const struct viewers *viewers)
 
 /* ---- changes of access, and mentions ---- */
 
+/* The members of a private room may post its announcements once its creator is gone. */
+static bool depends_on_creator(const struct viewers *viewers, const struct viewer *viewer,
+                               const struct id_list *changed)
+{
+    struct slice room = route_room(viewer->live->route);
+    const struct room_card *card =
+        room_is_private(room) ? catalog_find(viewers->thread->catalog, room) : NULL;
+    return card != NULL && card->state.is_announcement &&
+           id_list_has(changed, &card->state.creator);
+}
+
 void viewers_check(struct viewers *viewers, const struct id_list *changed)
 {
     const struct accounts *accounts = viewers->thread->accounts;
@@ -628,6 +639,7 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
         const struct principal *principal = &viewer->live->session->principal;
         bool lists_members = viewer->live->route->panel == PANEL_MEMBERS;
         if (changed != NULL && !id_list_has(changed, &principal->id) && !lists_members &&
+            !depends_on_creator(viewers, viewer, changed) &&
             !person_is_shown(viewer->live, changed))
             continue;
         struct slice room =
