@@ -191,7 +191,8 @@ static void take_tail(struct web_thread *thread, struct room_msg *msg)
 
 static void use_config(struct web_thread *thread, const struct config *config)
 {
-    bool has_new_calls = strcmp(thread->config->ui.call_url, config->ui.call_url) != 0;
+    bool has_new_calls =
+        thread->viewers != NULL && strcmp(thread->config->ui.call_url, config->ui.call_url) != 0;
     thread->config = config;
     if (has_new_calls) viewers_lists(thread->viewers);
     rate_close(&thread->ip_rate);
