@@ -22,6 +22,8 @@ export class Actions {
     this.markUnread = markUnread;
     this.open = open;
     this.source = source;
+    /** Opens the form for a reminder. @type {(room: string, number: number) => void} */
+    this.remindOf = () => {};
     /** @type {(line: HTMLElement, link: string) => void} */
     this.onForward = () => {};
     /** @type {number | undefined} */
@@ -69,6 +71,7 @@ export class Actions {
     // Only the replies of others count, and only in a thread that can be followed.
     const mayWait = !isOwn && number !== box.thread && !!document.getElementById("follow-form");
     const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
+    const room = box.room || Actions.room, isSaved = !!getComputedStyle(line).getPropertyValue("--later");
     /** @type {[unknown, string, () => void][]} */
     const rows = [
       [isOwn && hasBox, "Edit", () => this.edit(line)],
@@ -76,6 +79,9 @@ export class Actions {
       [hasThreads && mayPost, isPinned ? "Unpin" : "Pin", () => box.change("message_pinned", number, isPinned ? "no" : "yes")],
       [line.querySelector(".re"), "Who reacted", () => this.reactions.list(line)],
       [People.haveAccounts && hasBox && (!box.isThread || mayWait), "Mark unread", () => this.markUnread(line.id)],
+      [People.haveAccounts, isSaved ? "Mark as done" : "Save for later",
+        () => box.outbox.add(room, isSaved ? "no" : "0", { kind: "later_set", about: number, panel: box.thread })],
+      [People.haveAccounts, "Remind me", () => this.remindOf(room, number)],
       [true, "Forward", () => this.onForward(line, link)],
       [true, "Copy text", () => this.copy(line, Lines.text(line), "Text copied.")],
       [true, "Copy link", () => this.copy(line, link, "Link copied.")],

@@ -8,7 +8,7 @@ import { Recent } from "./recent.js";
 /** @import { Store } from "./store.js" */
 
 /** @typedef {{number: number, room: string, sender: string, text: string, title?: string,
- * pushed?: boolean}} Notice
+ * reminder?: number, pushed?: boolean}} Notice
  * room: a path. title: of the room, with accounts; empty for a direct conversation */
 
 export class Notices {
@@ -75,20 +75,23 @@ export class Notices {
   }
 
   /** @param {Notice} notice */
-  async tell({ number, room, sender, text, pushed = false, title = `#${decodeURIComponent(room.slice(1))}` }) {
-    if (this.told.has(number)) return;
-    this.told.add(number);
+  async tell({ number, reminder, room, sender, text, pushed = false, title = `#${decodeURIComponent(room.slice(1))}` }) {
+    const id = reminder ?? number; // of the event, because a message can come back many times
+    if (this.told.has(id)) return;
+    this.told.add(id);
     const isSilent = this.isSilent(pushed), isWatched = !document.hidden && document.hasFocus();
-    if (isWatched) this.tabs.postMessage(number);
+    if (isWatched) this.tabs.postMessage(id);
     if (isWatched || isSilent || !this.isPossible || Notification.permission !== "granted") return;
+    this.forget(number);
     this.shown.set(number, { room });
     if (this.shown.size > Notices.SHOWN_MAX) this.forget([...this.shown.keys()][0]);
     await new Promise(done => { setTimeout(done, Notices.WAIT_MS); });
-    if (this.seen.has(number)) this.forget(number);
+    if (this.seen.has(id)) this.forget(number);
     if (!this.shown.has(number)) return;
-    const notification = new Notification(title ? `${sender} in ${title}` : sender, { body: text, tag: `livetea ${number}` });
+    const from = title ? `${sender} in ${title}` : sender;
+    const notification = new Notification(reminder ? `Reminder: ${from}` : from, { body: text, tag: `livetea ${id}` });
     this.shown.set(number, { room, notification });
-    notification.onclose = () => this.shown.delete(number);
+    notification.onclose = () => this.shown.get(number)?.notification === notification && this.shown.delete(number);
     notification.onclick = () => {
       window.focus();
       notification.close();

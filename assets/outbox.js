@@ -22,6 +22,7 @@
  * @property {boolean} [isCarried] a copy has gone to another node's origin (carry.js)
  * @property {boolean} [isOffline] it comes from the offline page, so a sign-in holds it back
  * @property {string} [edit]    its new text, sent as an edit once its number is known
+ * @property {number} [remind]  time of a reminder in ms, which is set once its number is known
  * @property {string} [refused] the reason, if the server refused it for good
  * @property {Part[]} [parts]   its files and their previews
  * @property {{upload: string, preview?: string}[]} [files]  their tokens, once all are uploaded
@@ -97,7 +98,7 @@ export class Outbox {
   /** The payload for the server. @param {Message} message @returns {Message} */
   static payload(message) {
     const own = { edit: undefined, isTried: undefined, isCarried: undefined, isOffline: undefined };
-    return { ...message, ...own, parts: undefined, round: undefined };
+    return { ...message, ...own, parts: undefined, round: undefined, remind: undefined };
   }
 
   /** @param {Message} message */
@@ -159,7 +160,9 @@ export class Outbox {
 
   /** @param {Message} message @param {number} number */
   accept(message, number) {
-    const edit = this.find(message.id)?.edit;
+    const { edit, remind } = this.find(message.id) ?? {};
+    // Its id follows from the message's, so two tabs or hosts set the reminder only once.
+    if (remind) this.add(message.room, `${remind}`, { id: message.id.replace(/-8(...-)/, "-9$1"), kind: "later_set", about: number });
     this.drop(message);
     this.onSent(message, number);
     if (edit) this.add(message.room, edit, { kind: "message_edited", about: number, panel: message.thread });
@@ -192,6 +195,7 @@ export class Outbox {
 
   /** @param {Message} message @param {string} refused */
   refuse(message, refused) {
+    if (message.remind) this.onRefused(message, refused); // its room is not open
     if (Outbox.isText(message)) return this.keep({ ...message, refused, isTried: false });
     this.drop(message);
     this.onRefused(message, refused);

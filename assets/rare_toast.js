@@ -105,6 +105,8 @@ export function showMessage(notice, world) {
     text,
     path: `${room}/${number}`,
   };
+  if (notice.reminder)
+    return show({ title: `Reminder: ${toast.title}`, text, path: "/-/later" }, world);
   if (room !== document.getElementById("log")?.dataset.room) return show(toast, world);
   setTimeout(() => {
     const lines = [...document.querySelectorAll(`#m-${number}, #t-${number}`)];

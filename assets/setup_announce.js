@@ -71,7 +71,8 @@ hooks.beforeUpdate.push((from, to) => {
 // ---- messages elsewhere ----
 
 const told = new Recent(); // the server repeats unread messages on a new connection
-say.on("notice", ({ number, room: path, sender, title = `#${decodeURI(path.slice(1))}` }) => {
+say.on("notice", ({ number, reminder, room: path, sender, title = `#${decodeURI(path.slice(1))}` }) => {
+  if (reminder) return announce("A reminder is due in Later.");
   if (told.has(number)) return;
   told.add(number);
   // The logs announce their own lines, which may come after the notice.

@@ -76,6 +76,7 @@ export class Unsent {
       reaction_changed: `Your reaction ${text.slice(1)}`,
       message_removed: "Removing your message",
       message_pinned: text === "yes" ? "Pinning a message" : "Unpinning a message",
+      later_set: "Updating Later",
       room_described: `New description: ${text}`,
     }[kind ?? ""] ?? edit ?? text;
   }

@@ -1,11 +1,11 @@
 livetea_layer(pages
     SOURCES
         additions.c attachments.c badges.c belonging.c bodies.c bot_marks.c cluster.c directory.c
-        excerpt.c home.c kept.c line.c lists.c markup.c members.c mentions.c missed.c my_rooms.c
-        notes.c page.c pages.c person.c
+        excerpt.c home.c kept.c later.c line.c lists.c markup.c members.c mentions.c missed.c
+        my_rooms.c notes.c page.c pages.c person.c
         paging.c panel.c picture.c reactors.c result.c room.c room_shared.c rooms.c say.c search.c
         settings.c sidebar.c socket.c table.c thread_marks.c threads.c unread.c visitor.c when.c
     BELOW actions live projections chat base emoji_list
     USES m)
 livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex threads.heex rooms.heex
-    search.heex settings.heex style.heex)
+    later.heex search.heex settings.heex style.heex)

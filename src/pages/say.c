@@ -172,7 +172,8 @@ static void on_say(struct live_event *event)
     if (!read_room(&route, event->channel, json_get(payload, "room")))
         refusal = chat_rejection_message(CHAT_ROOM_INVALID);
     else if (kind.len > 0 &&
-             !(event_find_kind(kind, &command.kind) && is_conversation_kind(command.kind)))
+             !(event_find_kind(kind, &command.kind) &&
+               (is_conversation_kind(command.kind) || command.kind == EVENT_LATER_SET)))
         refusal = "This node does not know that command.";
     else if (!command_id_from(&command.id, json_text(payload, "id")))
         refusal = "This message has no valid id.";
@@ -226,6 +227,21 @@ static void on_direct(struct live_event *event)
         live_answer(event, slice_of("{\"exists\":true}")); /* also without a leader */
     else
         page_act_on(event, &action_open_direct, slice_of(""), other);
+}
+
+/* Replies with the path of the user's conversation with themselves, or else creates it. */
+static void on_own_room(struct live_event *event)
+{
+    const struct live_host *host = event->channel->host;
+    const struct account *user = user_of(event->channel);
+    if (user == NULL || !may_wait(event)) return;
+    LOCAL_BUF(key, ROOM_MAX);
+    directory_add_direct(&key, page_accounts(host), user, user);
+    const struct room_card *card = catalog_find(page_catalog(host), buf_slice(&key));
+    if (card != NULL)
+        answer_text(event, "room", card->path, NULL);
+    else
+        page_act_on(event, &action_open_direct, slice_of(""), user);
 }
 
 /* The forms of the settings that a page may send without its cookie. None gives any access. */
@@ -444,6 +460,7 @@ static const struct page_event events[] = {
     {"say", .handle = on_say, .even_if_too_fast = true},
     {"upload", .handle = on_upload, .even_if_too_fast = true},
     {"direct", .handle = on_direct},
+    {"own_room", .handle = on_own_room, .even_if_too_fast = true},
     {"form", .handle = on_form, .even_if_too_fast = true},
     {"push", .handle = on_push},
     {"resume_token", .handle = on_resume_token, .even_if_too_fast = true},

@@ -1,0 +1,24 @@
+// The ways to a reminder: a message's menu, /remind, and the page Later. See rare_later.js.
+import { outbox, say } from "./app.js";
+import { features } from "./commands.js";
+import { People } from "./people.js";
+import { rare, whenLoaded } from "./rare.js";
+import { actions } from "./setup_messages.js";
+
+const world = { outbox, say, tell: (/** @type {string} */ sentence) => actions.tell(sentence) };
+/** @typedef {typeof world} LaterWorld */
+
+actions.remindOf = (room, number) =>
+  whenLoaded("later", later => later.remindOf(world, room, number));
+features["/remind"] = typed =>
+  People.haveAccounts && whenLoaded("later", later => later.remind(world, typed));
+document.addEventListener("click", ({ target }) => {
+  const button = target instanceof Element && target.closest("[data-later]");
+  if (button) whenLoaded("later", later => later.press(world, button));
+});
+
+const { onSent } = outbox;
+outbox.onSent = (message, number) => {
+  onSent(message, number);
+  if (message.kind === "later_set") rare("later").then(later => later.confirm(world, message));
+};

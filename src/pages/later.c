@@ -1,0 +1,129 @@
+/* The page of a reader's saved messages and reminders, the due ones first. Its buttons are handled
+ * by assets/rare_later.js, because changes go through the outbox. */
+#include "pages/later.h"
+
+#include <inttypes.h>
+
+#include "pages/markup.h"
+#include "pages/paging.h"
+#include "pages/result.h"
+#include "pages/visitor.h"
+#include "pages/when.h"
+
+enum { ROWS_MAX = 50 };
+enum { SAVED, WAITING, DUE, STATES };
+
+static const struct state {
+    const char *mark, *classes, *button;
+} states[STATES] = {
+    [SAVED] = {"Saved for later", "", "Remind me"},
+    [WAITING] = {"Reminder set", "", "Change time"},
+    [DUE] = {"Reminder due", "unread", "Snooze"},
+};
+
+static int state_of(const struct later_row *item)
+{
+    return item->due_since != 0 ? DUE : item->due_ms != 0 ? WAITING : SAVED;
+}
+
+/* ---- marks in a room ---- */
+
+void later_add_style(struct buf *css, const struct live *live)
+{
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_later(&list, &reader, reader_room(live));
+    const struct later_row *items = (const void *)list.at;
+    size_t count = list.len / sizeof *items;
+    for (size_t i = 0; i < count; i++) { /* neighbours in the same state share a rule */
+        buf_printf(css, "#m-%" PRIu64 ",#t-%" PRIu64, items[i].number, items[i].number);
+        if (i + 1 < count && state_of(&items[i + 1]) == state_of(&items[i]))
+            buf_add_char(css, ',');
+        else
+            buf_printf(css, "{--later:\"%s\"}", states[state_of(&items[i])].mark);
+    }
+    if (count > 0)
+        markup_add(css, ".m::after{content:var(--later);grid-column:2;color:var(--leaf);"
+                        "font:600 .78rem/calc(var(--row) - 4px) var(--sans)}");
+}
+
+/* ---- the page ---- */
+
+struct saved_row {
+    struct result message;
+    struct state state;
+    struct html due; /* empty without a reminder */
+};
+
+struct later_page {
+    struct visitor_view v;
+    struct saved_row rows[ROWS_MAX];
+    size_t rows_count;
+    const char *note;
+    struct paging paging;
+};
+
+#define later_shared side_shared
+#include "later.heex.h"
+
+static void add_row(struct later_page *view, struct live *live, const struct later_row *item)
+{
+    struct saved_row *row = &view->rows[view->rows_count];
+    if (!result_make(&row->message, live, item->number, NULL, &view->v.mine.arena)) return;
+    LOCAL_BUF(due, HTTP_LINE_MAX);
+    if (item->due_ms != 0)
+        when_add_html(&due, WHEN_FULL, (int64_t)item->due_ms, live_wall_ms(live), live->zone);
+    row->due.text = arena_move(&view->v.mine.arena, &due);
+    row->state = states[state_of(item)];
+    view->rows_count++;
+}
+
+static void fill_rows(struct later_page *view, struct live *live)
+{
+    struct inbox_reader reader = reader_inbox(live);
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_later(&list, &reader, INBOX_ALL_ROOMS);
+    const struct later_row *items = (const void *)list.at;
+    size_t count = list.len / sizeof *items;
+    size_t first = paging_first(live->route, ROWS_MAX), end = first + ROWS_MAX;
+    for (size_t i = first; i < count && i < end; i++)
+        add_row(view, live, &items[i]);
+    view->paging = paging_links(live->route, "/-/later", count > end, &view->v.mine.arena);
+    if (!view->v.is_account)
+        view->note = "This chat has no accounts, so it cannot save messages for later.";
+    else if (view->rows_count == 0 && first > 0)
+        view->note = "There are no more saved messages.";
+    else if (view->rows_count == 0)
+        view->note = "Nothing is waiting. Choose “Save for later” or “Remind me” in the menu of a "
+                     "message, and it appears here.";
+}
+
+static void later_view_render(struct render *r, const void *page, const void *shared)
+{
+    const struct visitor *visitor = page;
+    struct later_page view = {.rows_count = 0};
+    visitor_fill(&view.v, visitor, side_shared_of(visitor->live), slice_of(""));
+    fill_rows(&view, visitor->live);
+    later_render(r, &view, shared);
+    visitor_view_close(&view.v);
+}
+
+static void later_title(struct buf *out, const struct live *live)
+{
+    visitor_add_count(out, live);
+    buf_add(out, slice_of("Later"));
+}
+
+static const struct view later_view = {
+    .name = "later",
+    .template = &later_template,
+    .page_size = sizeof(struct visitor),
+    .mount = visitor_page_mount,
+    .unmount = visitor_page_unmount,
+    .events = visitor_page_events,
+    .render = later_view_render,
+    .title = later_title,
+};
+
+const struct page later_page = {&later_view, side_shared_new, side_shared_free, side_shared_lists,
+                                .path = "/-/later"};

@@ -1,0 +1,9 @@
+/* Marks on the messages that a reader has saved for later. later.c also has their page. */
+#pragma once
+#include "pages/page.h"
+#include "projections/later.h"
+
+enum { LATER_STYLE_MAX = LATER_MAX * 80 }; /* bytes: at most one rule for each item */
+
+/* Adds rules for the open room to the private style. assets/actions.js reads their --later. */
+void later_add_style(struct buf *css, const struct live *live);
