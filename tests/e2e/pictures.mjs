@@ -151,6 +151,20 @@ async function attention(tabs, company) {
   if (wants('folded')) await click('#side-rooms .fold')(wide);
 }
 
+async function later(tabs, company) {
+  const { url } = company.node;
+  for (const [who, text, ms] of [['maja', 'Can you sign the order for the tins today?', 1],
+    ['ola', 'The price list for spring is ready. Please read it before we send it to the shops.', 2 * 86_400_000],
+    ['mei', 'Sencha needs **70 degrees** and one minute.']]) {
+    const { number } = await company.ask(who, 'POST /api/rooms/lobby/messages', { text });
+    await company.ask('kari', `PUT /api/me/later/${number}`, { due: ms && new Date(Date.now() + ms) });
+  }
+  await pictures(tabs, 'later', `${url}/-/later`, shows('.saved .unread'));
+  await pictures(tabs, 'later-form', `${url}/-/later`, click('[data-later=new]'), shows('.remind'));
+  await pictures(tabs, 'later-marks', `${url}/lobby`);
+  await pictures(tabs, 'later-menu', `${url}/lobby`, openMenu);
+}
+
 async function alerts(tabs, company) {
   const folder = new URL('../fixtures/hooks/', import.meta.url);
   for (const name of fs.readdirSync(folder).filter(file => file.endsWith('.json')).reverse()) {
@@ -193,6 +207,7 @@ try {
   for (const tab of strangers) await tab.context.close();
   await pages(tabs, company);
   await attention(tabs, company);
+  if (wants('later', 'later-form', 'later-marks', 'later-menu')) await later(tabs, company);
   await ownMenu(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);

@@ -1,0 +1,258 @@
+// Later in the browser: saving messages, the form for reminders, /remind, and the page /-/later.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { after, before, beforeEach, describe, test } from 'node:test';
+import { Browser } from '../lib/browser.mjs';
+import { Guest, must, startTeam, tokenOf } from '../lib/team.mjs';
+import { deadline, until } from '../lib/wait.mjs';
+
+const limit = { timeout: deadline(120_000) };
+const source = fs.readFileSync(new URL('../../assets/later_times.js', import.meta.url), 'base64');
+const { checkTime, presets } = await import(`data:text/javascript;base64,${source}`);
+
+test('"Tomorrow at 9:00" and the other times are right across both changes of summer time', () => {
+  for (const [zone, name, now, due] of [
+    ['Europe/Oslo', 'Tomorrow at 9:00', '2031-03-29T23:30+01:00', '2031-03-30T09:00+02:00'],
+    ['Europe/Oslo', 'Tomorrow at 9:00', '2031-10-25T12:00+02:00', '2031-10-26T09:00+01:00'],
+    ['Europe/Oslo', 'Tomorrow at 9:00', '2031-10-26T00:30+02:00', '2031-10-27T09:00+01:00'],
+    ['America/New_York', 'Tomorrow at 9:00', '2031-03-08T22:00-05:00', '2031-03-09T09:00-04:00'],
+    ['Australia/Sydney', 'Tomorrow at 9:00', '2031-04-05T08:00+11:00', '2031-04-06T09:00+10:00'],
+    ['Europe/Oslo', 'Next Monday', '2031-03-24T08:00+01:00', '2031-03-31T09:00+02:00'],
+    ['Europe/Oslo', 'Next Monday', '2031-10-26T01:00+02:00', '2031-10-27T09:00+01:00'],
+    ['Europe/Oslo', 'In 1 hour', '2031-10-26T02:30+02:00', '2031-10-26T02:30+01:00'],
+  ]) {
+    process.env.TZ = zone;
+    assert.deepEqual(presets[name](new Date(now)), new Date(due), `${name} from ${now}`);
+  }
+  const now = new Date('2031-01-01');
+  assert.match(checkTime('2031-03-30T02:30', now), /clocks skip that time/);
+  assert.equal(checkTime('2031-10-26T02:30', now), '');
+});
+
+describe('pages', () => {
+  let cluster, node, browser, kari, ola, desk, phone;
+
+  const say = async (text, { room = 'lobby', thread } = {}) =>
+    (await must(node, `POST /api/rooms/${room}/messages`, ola, { text, thread })).number;
+  const save = (number, ms) =>
+    must(node, `PUT /api/me/later/${number}`, kari, ms ? { due: new Date(Date.now() + ms) } : {});
+  const items = async () => (await must(node, 'GET /api/me/later', kari)).items;
+  const dueOf = async number => Date.parse((await items()).find(one => one.number === number)?.due);
+  const go = async (tab, path) => {
+    await tab.page.evaluate(to => window.liveSocket.js().patch(to), path);
+    await until(`${path} is open`, async () => (await tab.path()) === path);
+  };
+  const lists = (tab, texts) =>
+    until(
+      `Later has ${texts}`,
+      async () =>
+        String(await tab.page.locator('.saved .body').allTextContents()) === String(texts),
+    );
+  const isMarked = (tab, id, mark) =>
+    until(
+      `${id} has the mark ${mark}`,
+      async () =>
+        mark ===
+        (await tab.page
+          .locator(id)
+          .evaluate(line => getComputedStyle(line, '::after').content.replaceAll('"', ''))),
+    );
+  const button = (tab, name) => tab.page.getByRole('button', { name });
+  const told = (tab, hasText) => tab.page.locator('.note', { hasText }).waitFor();
+  const press = async (...keys) => {
+    for (const key of keys) await desk.page.keyboard.press(key);
+  };
+
+  async function choose(id, name) {
+    await desk.page.locator(id).hover();
+    await button(desk, 'More actions').click();
+    await desk.page.getByRole('menuitem', { name }).press('Enter');
+  }
+
+  before(async () => {
+    cluster = await startTeam({ nodes: 3 });
+    node = cluster.nodes[1];
+    kari = await tokenOf(cluster, 'Kari');
+    ola = await tokenOf(cluster, 'Ola');
+    browser = await Browser.start();
+    const options = { name: 'Kari', team: cluster, timezoneId: 'Europe/Oslo' };
+    desk = await browser.visit(cluster.nodes[0].url, '/lobby', options);
+    phone = await browser.visit(node.url, '/-/later', {
+      ...options,
+      viewport: { width: 390, height: 800 },
+      hasTouch: true,
+      isMobile: true,
+    });
+  });
+  beforeEach(async () => {
+    for (const { number } of await items())
+      await must(node, `DELETE /api/me/later/${number}`, kari);
+    await go(desk, '/lobby');
+    await go(phone, '/-/later');
+  });
+  after(() => browser.stop().finally(() => cluster.down()));
+
+  test(
+    'a saved message is marked for its owner alone, and is live on all devices',
+    limit,
+    async () => {
+      const number = await say('<b>invoice</b>');
+      await choose(`#m-${number}`, 'Save for later');
+      await isMarked(desk, `#m-${number}`, 'Saved for later');
+      await lists(phone, ['<b>invoice</b>']);
+      const other = await new Guest(node).signIn('ola');
+      assert.doesNotMatch((await other.open('/lobby')).html, /--later/);
+      assert.doesNotMatch((await other.open('/-/later')).html, /invoice/);
+      await phone.accessible();
+      await button(phone, 'Done').tap();
+      await isMarked(desk, `#m-${number}`, 'none');
+      await phone.page.getByText('Nothing is waiting').waitFor();
+    },
+  );
+
+  test('a reply in an archive can be saved, also by a long press', limit, async () => {
+    await must(node, 'POST /api/rooms', ola, { name: 'old' });
+    const thread = await say('plan', { room: 'old' });
+    const id = `#t-${await say('reply', { room: 'old', thread })}`;
+    await must(node, 'PATCH /api/rooms/old', ola, { archived: true });
+    for (const tab of [desk, phone]) await go(tab, `/old/thread/${thread}`);
+    await phone.page.locator(id).dispatchEvent('pointerdown', { pointerType: 'touch' });
+    await phone.page.getByRole('menuitem', { name: 'Remind me' }).tap();
+    await button(phone, 'In 1 hour').tap();
+    await isMarked(desk, id, 'Reminder set');
+    await choose(id, 'Mark as done');
+    await isMarked(phone, id, 'none');
+  });
+
+  test(
+    'the form takes any time in the zone of the browser, and explains a bad one',
+    limit,
+    async () => {
+      const number = await say('taxes'),
+        year = new Date().getFullYear() + 1;
+      const time = desk.page.getByLabel('Another date and time');
+      await choose(`#m-${number}`, 'Remind me');
+      for (const [value, hasText] of [
+        ['', 'complete date'],
+        ['2020-01-01T09:00', 'has passed'],
+      ]) {
+        await time.fill(value);
+        await time.press('Enter');
+        await desk.page.locator('.remind [role=alert]', { hasText }).waitFor();
+      }
+      await desk.accessible();
+      await time.fill(`${year}-07-01T09:00`);
+      await time.press('Enter');
+      await told(desk, 'Reminder set for');
+      await until(
+        'the time is stored',
+        async () => (await dueOf(number)) === Date.parse(`${year}-07-01T07:00Z`),
+      );
+    },
+  );
+
+  test(
+    'a due reminder shows a notice each time and comes first; keys snooze and end it',
+    limit,
+    async () => {
+      const due = await say('due'),
+        waiting = await say('waiting');
+      await save(await say('plain'));
+      await save(waiting, 600_000);
+      for (let round = 0; round < 2; round++) {
+        await save(due, 1000);
+        await desk.page.locator('#toast button', { hasText: 'Reminder' }).click();
+        await lists(desk, ['due', 'waiting', 'plain']);
+      }
+      await desk.accessible();
+      await desk.page.locator(`#result-${due}.unread a`).focus();
+      await press('Tab', 'Enter');
+      await button(desk, 'In 20 minutes').waitFor();
+      await press('Enter');
+      for (const tab of [desk, phone]) await lists(tab, ['waiting', 'due', 'plain']);
+      await press('Tab', 'Enter');
+      await lists(desk, ['waiting', 'plain']);
+      assert.ok(await desk.hasFocus('.saved li:last-child a'));
+    },
+  );
+
+  test('an edit, a removal and a lost room change the open page', limit, async () => {
+    const { room } = await must(node, 'POST /api/rooms', ola, {
+      name: 'Board',
+      private: true,
+      members: ['kari'],
+    });
+    await save(await say('secret', { room }), 600_000);
+    const number = await say('typo');
+    await save(number);
+    await lists(phone, ['secret', 'typo']);
+    await must(node, `PATCH /api/rooms/lobby/messages/${number}`, ola, { text: 'mended' });
+    await lists(phone, ['secret', 'mended']);
+    await must(node, `DELETE /api/rooms/lobby/messages/${number}`, ola);
+    await lists(phone, ['secret']);
+    await must(node, `DELETE /api/rooms/${room}/members/kari`, ola);
+    await lists(phone, []);
+  });
+
+  test('/remind keeps its draft after Escape, and needs a note', limit, async () => {
+    await desk.type('/remind\n');
+    await button(desk, 'In 1 hour').click();
+    await desk.page.getByText('Write what the reminder is about.').waitFor();
+    await desk.accessible();
+    await press('Escape');
+    assert.equal(await desk.text, '/remind');
+    assert.ok(await desk.hasFocus());
+    await desk.box.fill('');
+  });
+
+  test(
+    'the note of /remind stays out of the room, and survives a failover once',
+    limit,
+    async () => {
+      const text = 'ask for a raise';
+      // The node stores the note, and dies before the page hears of it.
+      await desk.page.evaluate(() => {
+        const { outbox } = window.livetea,
+          { ask } = outbox;
+        outbox.ask = async (...given) => {
+          window.unheard = await ask(...given);
+          return window.unheard?.number ? { wait: 600_000 } : window.unheard;
+        };
+      });
+      await desk.expectsLoss().type(`/remind ${text}\n`);
+      await button(desk, 'Tomorrow at 9:00').click();
+      const number = await until('the note is stored', () =>
+        desk.page.evaluate(() => window.unheard?.number),
+      );
+      assert.deepEqual([await desk.text, await items()], ['', []]);
+      await cluster.nodes[0].kill();
+      await lists(phone, [text]);
+      const clock = new Date(await dueOf(number)).toLocaleTimeString('en-GB', {
+        timeZone: 'Europe/Oslo',
+      });
+      assert.equal(clock, '09:00:00');
+      const found = async who => (await must(node, 'GET /api/search?q=raise', who)).messages.length;
+      assert.deepEqual([await found(kari), await found(ola)], [1, 0]);
+    },
+  );
+
+  test('1,000 items are in pages, and one more gets a clear error', limit, async () => {
+    await go(desk, '/-/threads');
+    await go(phone, '/-/threads');
+    for (let i = 0; i < 20; i++)
+      await Promise.all(Array.from({ length: 50 }, async () => save(await say('item'))));
+    const guest = await new Guest(node).signIn('kari'),
+      seen = new Set();
+    for (let page = 1; page <= 20; page++) {
+      const { html } = await guest.open(`/-/later?page=${page}`);
+      for (const id of html.match(/id="result-\d+/g)) seen.add(id);
+      assert.equal(html.includes('Next page'), page < 20);
+    }
+    assert.equal(seen.size, 1000);
+    const number = await say('one more');
+    await go(desk, `/lobby/${number}`);
+    await isMarked(desk, `li:has(+ #m-${number})`, 'Saved for later');
+    await choose(`#m-${number}`, 'Save for later');
+    await told(desk, /1,?000/);
+  });
+});
