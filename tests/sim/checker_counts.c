@@ -94,6 +94,39 @@ static bool has_no_leftovers(const struct oracle *oracle, const struct counted_n
     return true;
 }
 
+/* Also finds the items that nobody can list, such as those of an erased account. */
+static bool has_no_stray_items(const struct oracle *oracle, const struct counted_node *node,
+                               struct errmsg *errmsg)
+{
+    const struct tree *tables = node->projections->tables;
+    struct tree_range range = tree_range(&tables[TABLE_LATER], &(struct later_row){0}, 0);
+    uint64_t waiting = 0, listed = 0;
+    for (const struct later_row *row; (row = tree_next(&range)) != NULL;) {
+        const struct oracle_person *person = oracle->people;
+        while (!sender_id_equal(&person->id, &row->owner))
+            person++;
+        struct timer_row timer = {row->due_ms, row->person, row->room, row->number};
+        bool waits = row->due_ms != 0 && row->due_since == 0;
+        bool is_saved =
+            oracle_item_of(oracle, person, oracle_message(oracle, row->number)).is_saved;
+        waiting += waits;
+        if (is_saved == !row->is_erased &&
+            waits == (tree_find(&tables[TABLE_TIMERS], &timer) != NULL))
+            continue;
+        errmsg_set(errmsg, "%s has a stray item or a wrong timer for message %" PRIu64, node->name,
+                   row->number);
+        return false;
+    }
+    range = tree_range(&tables[TABLE_LATER_LISTS], &(struct later_list_row){0}, 0);
+    for (const struct later_list_row *list; (list = tree_next(&range)) != NULL;)
+        listed += list->count;
+    if (waiting == tables[TABLE_TIMERS].count && listed == tables[TABLE_LATER].count &&
+        listed == tables[TABLE_SAVERS].count)
+        return true;
+    errmsg_set(errmsg, "the tables of Later on %s disagree", node->name);
+    return false;
+}
+
 static bool has_equal_rows(const struct oracle *oracle, const struct counted_node *node,
                            uint32_t checksum, struct errmsg *errmsg)
 {
@@ -138,6 +171,11 @@ static const char *name_of(const struct oracle_person *person)
 static bool is_count(const struct comparing *c, const char *what, struct unread is,
                      struct unread right)
 {
+    if (is.reminders != right.reminders) {
+        errmsg_set(c->errmsg, "%s, %s, %s: %" PRIu64 " reminders are due instead of %" PRIu64,
+                   c->node->name, name_of(c->person), what, is.reminders, right.reminders);
+        return false;
+    }
     if (is.messages == right.messages && is.mentions == right.mentions &&
         is.replies == right.replies && is.replies_in_room == right.replies_in_room)
         return true;
@@ -155,6 +193,7 @@ static void add_verdict(struct unread *unread, const struct oracle_verdict *verd
     unread->messages += verdict->is_unread;
     unread->mentions += verdict->mention == ORACLE_UNREAD;
     unread->replies += verdict->reply == ORACLE_UNREAD;
+    unread->reminders += verdict->later.due_since != 0;
     unread->replies_in_room += verdict->reply == ORACLE_UNREAD && verdict->is_unread;
 }
 
@@ -235,6 +274,30 @@ static bool has_right_lists(const struct comparing *c)
     return is_right;
 }
 
+static bool has_right_later(const struct comparing *c)
+{
+    LOCAL_BUF(list, INBOX_ARRAY_MAX);
+    inbox_later(&list, &c->reader, INBOX_ALL_ROOMS);
+    const struct later_row *rows = (const void *)list.at;
+    for (size_t i = 0; i < c->oracle->messages_count; i++) {
+        uint64_t number = c->oracle->messages[i].number;
+        struct oracle_item is = {.is_saved = false}, right = c->verdicts[i].later;
+        for (size_t k = 0; k < list.len / sizeof *rows; k++)
+            if (rows[k].number == number)
+                is = (struct oracle_item){true, rows[k].due_ms, rows[k].due_since};
+        if (is.is_saved == right.is_saved && is.due_ms == right.due_ms &&
+            is.due_since == right.due_since)
+            continue;
+        errmsg_set(c->errmsg,
+                   "%s, %s, message %" PRIu64 ": saved, time and due event are %d %" PRIu64
+                   " %" PRIu64 " instead of %d %" PRIu64 " %" PRIu64,
+                   c->node->name, name_of(c->person), number, is.is_saved, is.due_ms, is.due_since,
+                   right.is_saved, right.due_ms, right.due_since);
+        return false;
+    }
+    return true;
+}
+
 static bool is_right_on(struct comparing *c, const struct counted_node *node)
 {
     c->node = node;
@@ -245,7 +308,7 @@ static bool is_right_on(struct comparing *c, const struct counted_node *node)
                                       .position = position_of,
                                       .owner = node->markers};
     inbox_open(&c->reader);
-    return has_right_lists(c) && has_right_counts(c);
+    return has_right_lists(c) && has_right_later(c) && has_right_counts(c);
 }
 
 /* ---- everybody ---- */
@@ -258,6 +321,8 @@ static void add_counted(struct counted *counted, const struct oracle_verdict *ve
         counted->messages += verdicts[i].is_unread;
         counted->mentions += verdicts[i].mention == ORACLE_UNREAD;
         counted->replies += verdicts[i].reply == ORACLE_UNREAD;
+        counted->saved += verdicts[i].later.is_saved;
+        counted->reminders += verdicts[i].later.due_since != 0;
         counted->read_items +=
             verdicts[i].mention == ORACLE_READ || verdicts[i].reply == ORACLE_READ;
     }
@@ -272,7 +337,8 @@ bool counts_check(const struct oracle *oracle, const struct counted_node *nodes,
     bool is_right = true;
     for (size_t k = 0; is_right && k < count; k++)
         is_right = has_equal_rows(oracle, &nodes[k], checksum, errmsg) &&
-                   has_no_leftovers(oracle, &nodes[k], errmsg);
+                   has_no_leftovers(oracle, &nodes[k], errmsg) &&
+                   has_no_stray_items(oracle, &nodes[k], errmsg);
     for (size_t i = 0; is_right && i < oracle->people_count; i++) {
         c.person = &oracle->people[i];
         if (!oracle_is_reader(oracle, c.person)) continue;

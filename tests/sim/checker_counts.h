@@ -4,6 +4,7 @@
  *   - no row is left of a message that is removed or deleted
  *   - each person has the oracle's counts in each room, and its lists of mentions and threads. So
  *     an outsider gets nothing of a private room
+ *   - each person has the oracle's saved messages, and each reminder that is not due has a timer
  */
 #pragma once
 #include "oracle.h"
@@ -20,7 +21,7 @@ struct counted_node {
 };
 
 struct counted { /* what the comparisons have met, for all people together */
-    uint64_t readers, messages, mentions, replies, read_items;
+    uint64_t readers, messages, mentions, replies, read_items, saved, reminders;
 };
 
 /* Returns false at the first difference, and explains it. Adds to `counted`. */

@@ -205,6 +205,63 @@ static void react(struct doing *doing)
     buf_add(doing->text, slice_of("+\xf0\x9f\x91\x8d"));
 }
 
+/* ---- Later ---- */
+
+/* Times are coarse, so that some repeat. Some have passed, and some have not. */
+static void add_due(struct doing *doing)
+{
+    const uint64_t step_ms = 20000;
+    uint64_t steps = (uint64_t)doing->company->leader->chat.at_ms / step_ms;
+    uint64_t dice = draw(&doing->company->chance, 4);
+    buf_add_u64(doing->text, dice == 3 ? 0 : (steps + dice) * step_ms);
+}
+
+static void save(struct doing *doing)
+{
+    const struct oracle_message *message = choose_message(doing);
+    if (message != NULL) doing->command.about = message->number;
+    add_due(doing);
+}
+
+/* Returns to the item of a recent event, whatever has become of it. May return NULL. */
+static const struct oracle_step *choose_step(struct doing *doing)
+{
+    const struct oracle *oracle = &doing->company->oracle;
+    size_t count = oracle->steps_count;
+    if (count == 0) return NULL;
+    const struct oracle_step *step =
+        &oracle->steps[count - 1 - draw(&doing->company->chance, count < NEWEST ? count : NEWEST)];
+    const struct oracle_message *message = oracle_message(oracle, step->about);
+    if (message == NULL) return NULL;
+    doing->command.about = message->number;
+    buf_reset(doing->room);
+    buf_add(doing->room, slice_from(oracle->rooms[message->room].key));
+    return step;
+}
+
+static void snooze_or_finish(struct doing *doing)
+{
+    const struct oracle_step *step = choose_step(doing);
+    for (unsigned person = 0; step != NULL && person < PEOPLE; person++) {
+        struct sender_id id = company_id(person);
+        if (sender_id_equal(&id, &step->person)) doing->person = person;
+    }
+    if (draw_chance(&doing->company->chance, 30))
+        buf_add(doing->text, slice_of("no"));
+    else
+        add_due(doing);
+}
+
+/* Like leaders with old projections or wrong clocks: twice, too early, or after a snooze. */
+static void remind(struct doing *doing)
+{
+    const struct oracle_step *step = choose_step(doing);
+    if (step == NULL) return;
+    doing->person = OPERATOR;
+    buf_add_hex(doing->text, &step->person, sizeof step->person);
+    buf_printf(doing->text, " %" PRIu64, step->due_ms);
+}
+
 /* ---- rooms ---- */
 
 static void expire(struct doing *doing)
@@ -281,23 +338,16 @@ static const struct {
     unsigned share;
     enum event_kind kind;
     void (*prepare)(struct doing *doing);
-} deeds[] = {{50, EVENT_MESSAGE_SENT, write_text},
-             {8, EVENT_MESSAGE_SENT, quote},
-             {50, EVENT_MESSAGE_SENT, reply},
-             {20, EVENT_MESSAGE_EDITED, change_own},
-             {12, EVENT_MESSAGE_REMOVED, change_own},
-             {2, EVENT_REACTION_CHANGED, react},
-             {20, EVENT_THREAD_FOLLOWED, follow},
-             {3, EVENT_MESSAGES_EXPIRED, expire},
-             {1, EVENT_ROOM_DELETED, delete_room},
-             {10, EVENT_ROOM_CREATED, create},
-             {14, EVENT_MEMBERS_ADDED, name_member},
-             {10, EVENT_MEMBER_REMOVED, name_member},
-             {8, EVENT_ROOM_MARKED, mark},
-             {8, EVENT_ROOM_GROUP_SET, switch_group},
-             {6, EVENT_NAME_SET, manage},
-             {1, EVENT_ACCOUNT_DEACTIVATED, manage},
-             {4, EVENT_ACCOUNT_ACTIVATED, manage},
+} deeds[] = {{50, EVENT_MESSAGE_SENT, write_text},    {8, EVENT_MESSAGE_SENT, quote},
+             {50, EVENT_MESSAGE_SENT, reply},         {20, EVENT_MESSAGE_EDITED, change_own},
+             {12, EVENT_MESSAGE_REMOVED, change_own}, {2, EVENT_REACTION_CHANGED, react},
+             {20, EVENT_THREAD_FOLLOWED, follow},     {30, EVENT_LATER_SET, save},
+             {12, EVENT_LATER_SET, snooze_or_finish},  {36, EVENT_LATER_DUE, remind},
+             {3, EVENT_MESSAGES_EXPIRED, expire},     {1, EVENT_ROOM_DELETED, delete_room},
+             {10, EVENT_ROOM_CREATED, create},        {14, EVENT_MEMBERS_ADDED, name_member},
+             {10, EVENT_MEMBER_REMOVED, name_member}, {8, EVENT_ROOM_MARKED, mark},
+             {8, EVENT_ROOM_GROUP_SET, switch_group}, {6, EVENT_NAME_SET, manage},
+             {1, EVENT_ACCOUNT_DEACTIVATED, manage},  {4, EVENT_ACCOUNT_ACTIVATED, manage},
              {1, EVENT_ACCOUNT_ERASED, manage}};
 
 static const char *choose_room(struct company *company)

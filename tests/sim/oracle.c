@@ -13,6 +13,7 @@ void oracle_forget(struct oracle *oracle)
     mem_free(oracle->people);
     mem_free(oracle->messages);
     mem_free(oracle->choices);
+    mem_free(oracle->steps);
     *oracle = (struct oracle){.markers = oracle->markers, .markers_count = oracle->markers_count};
 }
 
@@ -312,6 +313,10 @@ void oracle_take(struct oracle *oracle, const struct event *event)
 {
     assert(event->number == oracle->number + 1);
     oracle->number = event->number;
+    if (is_later_kind(event->kind) || event->kind == EVENT_TIME_SET_BACK) {
+        oracle->steps = with_space(oracle->steps, oracle->steps_count, sizeof *oracle->steps);
+        oracle->steps[oracle->steps_count++] = oracle_step_of(event);
+    }
     if (event->room.len == 0) {
         take_account(oracle, event);
         return;

@@ -64,6 +64,13 @@ struct oracle_choice { /* somebody has followed or left a thread */
     bool is_yes;
 };
 
+struct oracle_step { /* a later_set, a later_due or a time_set_back */
+    enum event_kind kind;
+    struct sender_id person;
+    uint64_t number, about, at_ms, due_ms;
+    bool is_done;
+};
+
 struct oracle_marker {
     struct sender_id person;
     struct room_key key;
@@ -77,8 +84,9 @@ struct oracle { /* begins as zeros */
     struct oracle_person *people;
     struct oracle_message *messages; /* by rising number */
     struct oracle_choice *choices;
+    struct oracle_step *steps;
     struct oracle_marker *markers;
-    size_t rooms_count, people_count, messages_count, choices_count, markers_count;
+    size_t rooms_count, people_count, messages_count, choices_count, steps_count, markers_count;
 };
 
 void oracle_close(struct oracle *oracle);
@@ -100,6 +108,18 @@ bool oracle_is_in_group(const struct oracle *oracle, const struct oracle_person 
 /* Can the person open a page? */
 bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *person);
 
+/* ---- in oracle_later.c ---- */
+
+struct oracle_item { /* one message in one person's Later */
+    bool is_saved;
+    uint64_t due_ms;    /* 0 = it has no reminder */
+    uint64_t due_since; /* number of the one event that made it due, or 0 */
+};
+
+struct oracle_step oracle_step_of(const struct event *event);
+struct oracle_item oracle_item_of(const struct oracle *oracle, const struct oracle_person *person,
+                                  const struct oracle_message *message);
+
 /* ---- in oracle_rules.c ---- */
 
 enum oracle_state { ORACLE_NOTHING, ORACLE_READ, ORACLE_UNREAD };
@@ -108,6 +128,7 @@ struct oracle_verdict {        /* what one message is to one person */
     bool is_unread;            /* it counts among the room's unread messages */
     enum oracle_state mention; /* in the list of mentions */
     enum oracle_state reply;   /* in the list of threads */
+    struct oracle_item later;
 };
 
 /* Fills in one verdict for each of oracle->messages. */

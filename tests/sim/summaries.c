@@ -33,7 +33,7 @@ static const char *find_difference(const struct oracle *oracle, const struct sum
         uint64_t room = short_id(&oracle->rooms[i].marker);
         struct unread is = summary_of(live, room), right = summary_of(&fresh, room);
         if (is.mentions != right.mentions || is.replies != right.replies ||
-            is.replies_in_room != right.replies_in_room ||
+            is.replies_in_room != right.replies_in_room || is.reminders != right.reminders ||
             (reader->account != NULL && is.messages != right.messages))
             key = oracle->rooms[i].key;
     }

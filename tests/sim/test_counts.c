@@ -97,6 +97,8 @@ static bool report(const struct company_totals *totals)
     is_rich &= print_figure("unread mentions", totals->counted.mentions);
     is_rich &= print_figure("unread replies", totals->counted.replies);
     is_rich &= print_figure("read mentions and replies", totals->counted.read_items);
+    is_rich &= print_figure("saved messages", totals->counted.saved);
+    is_rich &= print_figure("due reminders", totals->counted.reminders);
     return is_rich;
 }
 

@@ -1,0 +1,45 @@
+/* What the oracle knows of Later. It goes through all events that may matter for each question. */
+#include <stdlib.h>
+
+#include "oracle.h"
+
+struct oracle_step oracle_step_of(const struct event *event)
+{
+    struct oracle_step step = {.kind = event->kind,
+                               .person = event->sender_id,
+                               .number = event->number,
+                               .about = event->about,
+                               .at_ms = (uint64_t)event->at_ms};
+    struct slice body = event->body;
+    if (event->kind == EVENT_LATER_DUE &&
+        !slice_to_bytes(slice_cut(&body, ' '), &step.person, sizeof step.person))
+        abort();
+    step.is_done = !slice_to_u64(body, &step.due_ms);
+    return step;
+}
+
+struct oracle_item oracle_item_of(const struct oracle *oracle, const struct oracle_person *person,
+                                  const struct oracle_message *message)
+{
+    struct oracle_item item = {.is_saved = false};
+    uint64_t lost = oracle->rooms[message->room].is_private ? person->in[message->room].left : 0;
+    if (!person->has_account || !oracle_is_there(oracle, message)) return item;
+    for (size_t i = 0; i < oracle->steps_count; i++) {
+        const struct oracle_step *step = &oracle->steps[i];
+        bool is_early = step->at_ms < item.due_ms;
+        if (step->kind == EVENT_TIME_SET_BACK && is_early) item.due_since = 0;
+        if (step->about != message->number || step->number < lost ||
+            !sender_id_equal(&step->person, &person->id))
+            continue;
+        bool is_same = item.is_saved && step->due_ms == item.due_ms;
+        if (step->kind == EVENT_LATER_DUE) {
+            if (is_same && item.due_ms != 0 && item.due_since == 0 && !is_early)
+                item.due_since = step->number;
+        } else if (step->is_done) {
+            item = (struct oracle_item){.is_saved = false};
+        } else if (!is_same) {
+            item = (struct oracle_item){.is_saved = true, .due_ms = step->due_ms};
+        }
+    }
+    return item;
+}
