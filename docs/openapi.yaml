@@ -1261,6 +1261,72 @@ paths:
           description: The counts as the sidebar has them
           content: {application/json: {schema: {$ref: '#/components/schemas/Unread'}}}
         default: {$ref: '#/components/responses/Error'}
+  /api/me/later:
+    get:
+      tags: [Accounts]
+      operationId: listLater
+      summary: Your saved messages and reminders
+      description: Reminders come first, by their time. The other items follow, the last saved first.
+      security: *person
+      responses:
+        '200':
+          description: All items, at most 1,000
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [number, room, is_due]
+                      properties:
+                        number: {type: integer, description: Of the message}
+                        room: {type: string, description: "The room's key"}
+                        due: {type: string, format: date-time, description: Absent without a reminder}
+                        is_due: {type: boolean, description: The reminder has become due}
+        default: {$ref: '#/components/responses/Error'}
+  /api/me/later/{number}:
+    parameters: [{$ref: '#/components/parameters/number'}]
+    put:
+      tags: [Accounts]
+      operationId: saveForLater
+      summary: Save a message, or change its reminder
+      description: |
+        Another time snoozes a due reminder, and no time leaves the message saved without one.
+        Errors are 422 `invalid_due`, 409 `too_many_saved`, 404 `no_message` and 410 `removed`.
+        Needs data format 5.
+      security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                due: {type: string, format: date-time, description: At most one minute in the past}
+      responses: &later
+        '200':
+          description: The item as it is now
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [number, room, saved]
+                properties:
+                  number: {type: integer}
+                  room: {type: string}
+                  due: {type: string, format: date-time}
+                  saved: {type: boolean}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      tags: [Accounts]
+      operationId: finishLater
+      summary: Mark a saved message as done, which takes it off your list
+      description: It also succeeds if you had not saved the message.
+      security: *person
+      responses: *later
   /api/me/notifications:
     get:
       tags: [Accounts]
@@ -2166,7 +2232,7 @@ components:
             factor_ended, code_used, provider_allowed, provider_refused, settings_shared,
             slack_user_set, contact_set, slack_channel_set, time_set_back,
             pause_set, quiet_days_set,
-            room_announcement_set, room_group_set]
+            room_announcement_set, room_group_set, later_set, later_due]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2343,6 +2409,7 @@ components:
               messages: {type: integer, description: "On the room's page; 0 if you have muted it, or are not in it"}
               mentions: {type: integer, description: "Messages that mention or quote you, and direct messages"}
               replies: {type: integer, description: "Replies that mention you, or are in a thread that you follow"}
+        reminders: {type: integer, description: "The items of `/api/me/later` that are due"}
         number: {type: integer, description: "The counts include the events up to this one: all that the node had when you asked"}
         pending: {type: boolean, description: "The node still counts its history after an upgrade, so the counts are incomplete"}
     Notifications:

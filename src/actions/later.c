@@ -38,7 +38,7 @@ static bool take_due(struct task *task, int64_t *due_ms)
 {
     if (!clock_parse_any_rfc3339(task_field(task, "due"), due_ms) || *due_ms > AT_MS_MAX)
         return task_fail(task, 422, "invalid_due", "due",
-                         "\"due\" must be a future time in RFC 3339, with seconds and a zone, such "
+                         "'due' must be a future time in RFC 3339, with seconds and a zone, such "
                          "as 2030-03-31T09:00:00+02:00 or 2030-03-31T07:00:00Z.");
     return *due_ms >= task->tables.directory.now_ms - PAST_MAX_MS ||
            task_fail(task, 422, "invalid_due", "due", "That time has passed. Choose a later one.");

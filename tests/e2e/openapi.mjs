@@ -352,6 +352,7 @@ describe('a cluster answers as described', () => {
     const as = token => async (name, status, more) =>
       JSON.parse((await api.ask(one, name, status, { headers: token ? { authorization: `Bearer ${token}` } : {}, ...more })).text);
     const operator = as(team.token());
+    assert.equal((await operator('PUT /api/me/later/{number}', 409, { params: { number: 1 } })).error, 'accounts_off');
     const closed = await operator('GET /api/rooms/{room}/threads/{number}/following', 409, { params: { room: 'lobby', number: 1 } });
     assert.match(JSON.stringify(closed), /accounts_off/);
     const enable = () =>
@@ -410,6 +411,9 @@ describe('a cluster answers as described', () => {
     assert.deepEqual((await ola(`GET ${members}`, 200, { params })).members.map(({ login }) => login).sort(), ['alerts', 'kari', 'ola']);
     await ola(`DELETE ${member}`, 403, { params });
     const { number } = await ola('POST /api/rooms/{room}/messages', 201, { params, body: { text: 'tea?' } });
+    await kari('PUT /api/me/later/{number}', 200, { params: { number }, body: { due: '2999-01-01T09:00:00Z' } });
+    await kari('GET /api/me/later', 200);
+    await kari('DELETE /api/me/later/{number}', 200, { params: { number } });
     await kari('PUT /api/rooms/{room}/threads/{number}/following', 200, { params: { ...params, number }, body: { following: true } });
     await kari('PATCH /api/rooms/{room}', 200, { params, body: { name: 'Old plans', starred: true, muted: true, hidden: true, notify: 'all', archived: true } });
     await kari(`DELETE ${member}`, 200, { params });

@@ -124,6 +124,7 @@ describe('a chat that was imported and then used', () => {
     await until('the webhook has it', () => got.includes('here 1'), 30_000);
     await say('kari', 'general', `see ${node.url}/general/${oldNumber}, ${node.url}/general/thread/${oldNumber} and https://a.example/other/${oldNumber} @ola`);
     await must(node, `PUT /api/rooms/general/threads/${oldNumber}/following`, tokens.per, { following: true });
+    await must(node, `PUT /api/me/later/${oldNumber}`, tokens.per);
     await say('ola', 'general', 'reply here', { thread: oldNumber });
     await slack('general', 'U2', 'reply in Slack', { thread_ts: ts(1) });
     await sendFiles(node, 'general', { 'here.txt': Buffer.from('a file of this chat') }, { token: tokens.kari, text: 'file here' });
@@ -247,6 +248,12 @@ describe('a chat that was imported and then used', () => {
     assert.equal(link.text, `see ${node.url}/general/${number}, ${node.url}/general/thread/${number} and https://a.example/other/${oldNumber} @ola`);
     assert.deepEqual((await shown(link.text)).mentions.map(one => one.login), ['ola']);
     assert.match(merged.stdout, new RegExp(`new numbers from \\d+ on[^]*after=${site.events.length}\\.`));
+  });
+
+  test('a saved message stays saved under its new number', async () => {
+    const { items } = await must(node, 'GET /api/me/later', tokens.per);
+    assert.deepEqual(items.map(item => item.number), [site.sent('here 1').number]);
+    assert.notEqual(items[0].number, oldNumber);
   });
 
   test('what was unread stays so, and nothing else is', async () => {

@@ -107,11 +107,46 @@ static void invalid_times_are_rejected(void **state)
     }
 }
 
+static void clients_may_write_any_form_of_rfc_3339(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        int64_t ms;
+    } good[] = {{"2025-11-23T08:32:51Z", 1763886771000},
+                {"2025-11-23t08:32:51.2z", 1763886771200},
+                {"2025-11-23T14:17:51.204999999+05:45", 1763886771204},
+                {"2025-11-22T23:02:51-09:30", 1763886771000}};
+    static const char *const bad[] = {"",
+                                      "2025-11-23",
+                                      "2025-11-23T08:32Z",
+                                      "2025-11-23T08:32:51",
+                                      "2025-11-23 08:32:51Z",
+                                      "2025-11-23T08:32:51.Z",
+                                      "2025-11-23T08:32:51.2",
+                                      "2025-11-23T08:32:51Z ",
+                                      "2025-11-23T08:32:51+0100",
+                                      "2025-11-23T08:32:51+24:00",
+                                      "2025-11-23T08:32:51-01:60",
+                                      "2025-02-29T08:32:51Z",
+                                      "2025-11-23T24:00:00Z",
+                                      "2025-11-23Tdd:dd:ddZ",
+                                      "2025-11-23T08:32:51+dd:dd"};
+    int64_t ms;
+    for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
+        assert_true(clock_parse_any_rfc3339(slice_from(good[i].text), &ms));
+        assert_int_equal(ms, good[i].ms);
+    }
+    for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
+        if (clock_parse_any_rfc3339(slice_from(bad[i]), &ms)) fail_msg("%s", bad[i]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_time_can_be_read_back),
         cmocka_unit_test(invalid_times_are_rejected),
+        cmocka_unit_test(clients_may_write_any_form_of_rfc_3339),
         cmocka_unit_test(days_of_all_centuries_agree_with_the_library),
         cmocka_unit_test(times_are_written_as_rfc_3339),
         cmocka_unit_test(the_monotonic_clock_does_not_go_back),
