@@ -44,7 +44,8 @@ export class Finder {
   /** Names that no room can have, because routes begin with them (src/chat/room.c). */
   static RESERVED = /^(api|assets|cluster|favicon\.ico|livez?|metrics|readyz|rooms|robots\.txt|session|status)$/;
 
-  /** Further destinations, which are found by the start of any word. @type {Destination[]} */
+  /** Further destinations. They need four letters of a word, because fewer often begin a name.
+   * @type {Destination[]} */
   static more = [];
 
   open(text = "", refusal = "") {
@@ -101,7 +102,7 @@ export class Finder {
       const label = link.querySelector(".name")?.textContent ?? "";
       if (Options.rank(label, wanted) > 2) list.push({ value: link.getAttribute("href") ?? "", icon: "i-arrow-right", label });
     }
-    if (wanted) list.push(...Finder.more.filter(({ label }) => Options.rank(label, wanted) > 1));
+    if (wanted.length > 3) list.push(...Finder.more.filter(({ label }) => Options.rank(label, wanted) > 1));
     // Enter takes the first row, which must never create a room.
     if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search", label: `Search messages for “${text}”` });
     const name = typed.normalize().toLowerCase().replace(/\s+/g, "-"), query = encodeURIComponent(name);

@@ -59,6 +59,7 @@ function showForm(title, content, buttons, typed) {
   const form = make("form", { method: "dialog" }, make("h2", {}, title), ...content, refusal, row);
   const dialog = Chooser.open("", title, [form]);
   dialog.className = "ask own-form";
+  dialog.onclick = null; // a stray click must not discard what was typed
   Ask.button(row, "Cancel", () => dialog.close(), "quiet");
   for (const [name, act] of Object.entries(buttons)) {
     Ask.button(
@@ -99,7 +100,7 @@ export function status(world, typed) {
     "1 week": () => 7 * DAY_S,
   });
   const buttons = {
-    ...(present && { "Clear status": () => save(world, { do: "status", text: "" }) }),
+    ...(present && { Clear: () => save(world, { do: "status", text: "" }) }),
     Save: () => save(world, { do: "status", text: field.value, expires_in: seconds() }),
   };
   const content = [labelled("Your status", field), labelled("For how long", select)];
@@ -172,7 +173,7 @@ export const settings = world => world.load(world.pageAt(), "/-/settings");
 export const admin = world => world.load(world.pageAt(), "/-/admin");
 
 /** @param {MenuWorld} world */
-export async function signOut(world) {
+async function signOut(world) {
   /** @param {string} [text] */
   const explain = text => text && Ask.show({ title: "You are still signed in", text });
   if ("proxy" in ownName().dataset)
@@ -182,6 +183,12 @@ export async function signOut(world) {
   const node = (await world.isHomeReady()) || world.pageAt();
   const fields = { _csrf_token: world.csrf, do: "end-session", id: "current" };
   return deliver(world, { node, back: "/-/settings", fields }, explain);
+}
+
+/** In the finder, a quick Enter may have been meant for a search. @param {MenuWorld} world */
+export async function askSignOut(world) {
+  if ((await Ask.show({ title: "Sign out of this browser?", yes: "Sign out" })) !== null)
+    await signOut(world);
 }
 
 /** Moves the focus through the rows. @param {HTMLElement[]} rows @param {KeyboardEvent} event */

@@ -20,7 +20,7 @@ if (People.haveAccounts) {
     status: "Set a status",
     pause: "Pause notifications",
     admin: document.querySelector("[data-admin]") ? "Administration" : "",
-    signOut: "Sign out",
+    askSignOut: "Sign out",
   };
   for (const [value, label] of Object.entries(labels))
     Finder.more.push({ value, icon: "i-arrow-right", label, act: opener(value) });

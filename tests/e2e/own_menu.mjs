@@ -122,7 +122,7 @@ test('/dnd and /status open their features, and send no message', limit, async (
   await press('Enter');
   await isUsed();
   assert.equal((await call('Kari', 'GET /api/me')).status, 'At lunch');
-  assert.deepEqual((await call('Kari', 'GET /api/rooms/lobby/messages')).messages, []);
+  assert.deepEqual(kari.named('say'), []);
 });
 
 test('a pause holds back notices, and ends by itself on an open page', limit, async () => {
@@ -164,6 +164,11 @@ test(
       timeStyle: 'short',
     });
     await shows('#partner', new RegExp(next), 70_000);
+    await page.click('[id="/lobby"] a');
+    await page.locator('#lt #member-count').waitFor();
+    await page.locator('.side a', { hasText: 'Mei Chen' }).click();
+    await page.locator('#lt #partner').waitFor();
+    await page.locator('#lt #member-count').waitFor({ state: 'hidden' });
     await page.click('#menu-button');
     await page.locator('#menu').getByRole('button', { name: 'Edit description' }).click();
     await page.keyboard.type('Our plans\n');
@@ -216,6 +221,11 @@ test(
       await press('Escape');
       await closes();
     }
+    await find('sign out');
+    await press('Enter');
+    await dialog('Sign out of this browser?').waitFor();
+    await press('Escape');
+    await closes();
     await find('status');
     await press('Enter');
     await dialog('Set a status').waitFor();
