@@ -231,6 +231,13 @@ export class Box {
     this.room = form ? new URL(form.action).pathname : "";
     this.thread = Number(area?.form?.dataset.thread) || undefined;
     const isEntered = place !== this.place;
+    // A draft can be begun before its room opens. Lists know a renamed room only by its new path.
+    const { path = this.room } = form?.dataset ?? {}, begun = `${this.person} draft ${path}`;
+    const lines = path !== this.room && this.store.getItem(begun);
+    if (lines) {
+      this.store.removeItem(begun);
+      this.addLines(this.room, lines.trimEnd());
+    }
     if (area && typed && typed !== this.text) this.text = [this.text, typed].filter(Boolean).join("\n");
     if (isEntered || area?.value !== this.text) this.write();
     if (isEntered && this.inRoom) this.inRoom.checked = false;

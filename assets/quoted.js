@@ -1,8 +1,9 @@
 // Turns a message on the page into the markup of a quote that mentions nobody.
 import { Lines } from "./lines.js";
 
-// Our markup has no escapes, but no name begins with this invisible character.
-const JOINER = "\u2060";
+// Our markup has no escapes, but this invisible character counts as a letter, and an "@" inside a
+// word is no mention.
+const NON_JOINER = "\u200c";
 const FENCE = "```";
 
 // An "@" is no mention in these, and they must stay usable.
@@ -12,7 +13,7 @@ const CODE = /^```\n[^`]*\n```$|`[^`\n]+`/;
 /** @param {string} text @param {RegExp[]} kept  the parts to leave as they are */
 function withoutMentions(text, kept) {
   const parts = new RegExp(`${kept.map(one => one.source).join("|")}|([@＠])`, "gim");
-  return text.replace(parts, (part, sign) => (sign ? sign + JOINER : part));
+  return text.replace(parts, (part, sign) => (sign ? NON_JOINER + sign : part));
 }
 
 /** Returns a copy of the message in which code has its backticks again. @param {Element} line */

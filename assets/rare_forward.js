@@ -90,6 +90,7 @@ export class Forward {
     const text = this.copy.checked ? `${quoted(line, this.sender)}\n${this.link}` : this.link;
     this.dialog.close();
     this.box.addLines(new URL(choice.value, location.href).pathname, text);
+    this.box.settle(); // that room may be the open one
     this.finder.choose(choice);
   }
 }

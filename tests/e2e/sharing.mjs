@@ -118,7 +118,7 @@ test(
   async () => {
     const secret = await privateRoom();
     const { number } = await writeWithFile(secret, 'Ola gets more', 'raises.pdf');
-    await open(`Salaries${count}`);
+    await open(secret);
     await forward(`#m-${number}`);
     await page.getByText('This message is private.').waitFor();
     await tab.accessible('the dialog');
