@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
-import { addPerson, ask, Guest, must, operate, password, startTeam, tokenOf } from '../lib/team.mjs';
+import { addPerson, ask, Guest, must, operate, password, signIn, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -140,6 +140,28 @@ test('the picker works by keyboard, and keeps its people until they are sent or 
   await field.click();
   await tab.page.getByRole('option').first().waitFor();
   await chips();
+});
+
+test('a name is found without its ligatures, in any order, and after from:', limit, async () => {
+  const room = await create('Surnames', 'pn', 'sk');
+  const priya = await say(room, 'Green tea', await signIn(node, 'pn'));
+  const soren = await say(room, 'Ask Nair', await signIn(node, 'sk'));
+  for (const [words, ...numbers] of [['from:kjaer', soren], ['from:Priya Nair', priya], ['tea from:priya nair green', priya],
+    ['from:Søren Kjær', soren], ['from:soren kjaer', soren], ['from:soren Nair', soren], ['from:Priya Nair black'],
+    ['from:Priya "Nair"'], ['from:Priya Na']]) {
+    const search = () => must(node, `GET /api/search?q=${encodeURIComponent(words)}`, kari);
+    await becomes(async () => [words, ...(await search()).messages.map(one => one.number)], [words, ...numbers]);
+  }
+  await open(`/${await create('Nobody yet')}/members`);
+  for (const [typed, name] of [['kjaer', 'Søren Kjær'], ['kjær', 'Søren Kjær'], ['lee sam', 'Sam Lee']]) {
+    await tab.page.locator('[data-people]').fill(typed);
+    await offers('.picker', name);
+    await press('Control+k');
+    await type(typed);
+    await becomes(() => tab.page.locator('.finder [aria-selected] bdi').textContent(), name);
+    await press('Escape');
+    assert.ok((await (await tab.context.request.get(`${node.url}/-/people?q=${typed}`)).text()).includes(name));
+  }
 });
 
 test('the picker starts a conversation and a room', limit, async () => {

@@ -256,11 +256,18 @@ function rollingUpgrade(release, oldFormat) {
     assert.match(value.message, /^@ola is in as many rooms as possible/);
   });
 
+  const offerCalls = () => ask(two, 'PATCH /api/cluster/settings', cluster.token(), { 'ui.call_url': 'https://meet.example/{id}' });
+  test('ui.call_url waits, because an old node would drop it', limit, async () => {
+    const { status, value } = await offerCalls();
+    assert.deepEqual([status, value.error], [409, 'not_yet']);
+  });
+
   test('finish-upgrade switches all nodes', limit, async () => {
     await allKnow(NEWEST_FORMAT);
     await cluster.finishUpgrade();
     assert.deepEqual(formats(), Array(3).fill(NEWEST_FORMAT));
     await changeAccount(two);
+    assert.equal((await offerCalls()).status, 200);
   });
 
   if (oldFormat === 3) test('then the higher limits apply', limit, async () => {

@@ -721,6 +721,7 @@ static void a_preview_is_one_line_that_keeps_strikes(void **state)
 {
     (void)state;
     static const struct example examples[] = {
+        {"~Friday~ Monday", "~Friday~ Monday"},
         {"**a**  ~~b~~\n\n`c`", "a ~~b~~ c"},
         {"- ~~**a** [b](http://c/d)~~ e", "- ~~a b (c)~~ e"},
         {"so:\n- a\n- b\n1. c", "so: - a - b 1. c"},
