@@ -142,7 +142,8 @@ paths:
         '403':
           description: |
             `not_yours`: only the author can do that. `foreign_origin`: a page of another site sent
-            the request. For a room's settings also `not_manager` and `forbidden`
+            the request. `announcement_only`: only this room's managers can pin and describe. For a
+            room's settings also `not_manager` and `forbidden`
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':
           description: |
@@ -200,7 +201,8 @@ paths:
         '200': {$ref: '#/components/responses/Key'}
         '403':
           description: |
-            `not_manager`: only the room's creator or an administrator can remove others
+            `not_manager`: only the room's creator or an administrator can remove others.
+            `announcement_only`: only they can add a bot to this room
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404': {$ref: '#/components/responses/NoMember'}
         '409': {$ref: '#/components/responses/RoomRefused'}
@@ -298,7 +300,11 @@ paths:
           description: '`unauthorized`: the token is unknown or was revoked. Nothing was done'
           headers: {WWW-Authenticate: {required: true, schema: {type: string}}}
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
-        '403': {$ref: '#/components/responses/ForeignPage'}
+        '403':
+          description: |
+            `announcement_only`: only this room's managers and bots can post outside threads.
+            `foreign_origin`: a page of another site sent the request
+          content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':
           description: |
             `no_message`: the message that it replies to is not in this room. `no_room`: there is no
@@ -576,6 +582,7 @@ paths:
         '200': {$ref: '#/components/responses/Text'}
         '400': {description: '`bad_json`, or `no_channel` at a URL without a room', content: &webhookError {application/json: {schema: {$ref: '#/components/schemas/Error'}}}}
         '401': {description: No bot has this token, content: *webhookError}
+        '403': {description: '`announcement_only`: a manager must first add the bot to this room', content: *webhookError}
         '404': {description: '`channel_not_found`, `no_room`, or `user_not_found` for a person whom this URL cannot reach', content: *webhookError}
         '413': {description: The body has over 1 MiB, content: *webhookError}
         default:

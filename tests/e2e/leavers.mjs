@@ -108,8 +108,10 @@ describe('an administrator from the provider', { skip }, () => {
     links = [await linkOf('POST /api/accounts/kari/reset', boss)];
     for (const role of ['member', 'admin'])
       links.push(await linkOf('POST /api/invitations', boss, { role, expires_in: 90 * 86_400 }));
+    await must(team.node, 'PATCH /api/rooms/lobby', boss, { announcement: true });
     await later('+25h');
     for (const [what, body] of [
+      ['POST /api/rooms/lobby/messages', { text: 'news' }],
       ['POST /api/invitations'],
       ['POST /api/bots', { name: 'spy' }],
       ['POST /api/accounts/kari/role', { role: 'admin' }],

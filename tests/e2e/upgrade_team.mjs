@@ -234,6 +234,12 @@ function rollingUpgrade(release, oldFormat) {
     await change(two, undefined);
   });
 
+  test('announcements and groups wait', limit, async () => {
+    const eve = await signIn(two, 'eve');
+    for (const body of [{ announcement: true }, { group: true }])
+      assert.equal((await ask(two, 'PATCH /api/rooms/lobby', eve, body)).value.error, 'not_yet');
+  });
+
   test('a pause and quiet days wait, but the other choices are saved', limit, async () => {
     const eve = await signIn(two, 'eve'), choose = 'PATCH /api/me/notifications';
     for (const [what, body] of [['PUT /api/me/pause', { expires_in: 60 }], [choose, { quiet_days: ['sun'] }]])
