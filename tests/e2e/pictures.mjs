@@ -165,6 +165,22 @@ async function later(tabs, company) {
   await pictures(tabs, 'later-menu', `${url}/lobby`, openMenu);
 }
 
+async function switches(tabs, company) {
+  const { url } = company.node, readers = [];
+  const members = Object.keys(company.tokens).filter(login => login !== 'deploy');
+  await company.ask('kari', 'POST /api/rooms', { name: 'bulletin', members });
+  await company.ask('kari', 'POST /api/rooms', { name: 'buyers' });
+  await company.ask('kari', 'PATCH /api/rooms/bulletin', { announcement: true, group: true });
+  await company.ask('kari', 'PATCH /api/rooms/buyers', { group: true });
+  await company.say('kari', 'bulletin', '@bulletin we move in May. Ask @buyers for boxes.');
+  for (const size of [desk, phone]) readers.push(await company.signIn(browser, 'ola', size));
+  await pictures(readers, 'announcement', `${url}/bulletin`);
+  for (const tab of readers) await tab.context.close();
+  await pictures(tabs, 'switches', `${url}/-/rooms/bulletin`, tab => tab.page.focus('#default'));
+  await pictures(tabs, 'groups', `${url}/bulletin`, write('@bu'), shows('#complete [role=option]'));
+  await pictures(tabs, 'crowd', `${url}/bulletin`, write('@channel lunch?'), click('#send'), shows('.ask'));
+}
+
 async function alerts(tabs, company) {
   const folder = new URL('../fixtures/hooks/', import.meta.url);
   for (const name of fs.readdirSync(folder).filter(file => file.endsWith('.json')).reverse()) {
@@ -209,6 +225,7 @@ try {
   await attention(tabs, company);
   if (wants('later', 'later-form', 'later-marks', 'later-menu')) await later(tabs, company);
   await ownMenu(tabs, company);
+  if (wants('announcement', 'switches', 'groups', 'crowd')) await switches(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);
   if (needsCluster) await outages(tabs, company);

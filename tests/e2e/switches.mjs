@@ -107,7 +107,8 @@ test(
     await tab.accessible();
 
     const line = page.locator('#messages > li');
-    await line.focus();
+    await page.press('#log', 'ArrowUp');
+    assert.ok(await tab.hasFocus('#messages > li'));
     await page.keyboard.press('Escape');
     assert.ok(await tab.hasFocus('#log'));
     for (const key of ['ArrowUp', 'Enter', 'Enter']) await page.keyboard.press(key);
