@@ -60,13 +60,13 @@ static void add_address(const struct writing *writing, const struct part *part)
     markup_add(writing->out, "</a>");
 }
 
-/* The host has its own direction, so that a label cannot reverse it. The blank is inside the span,
+/* The host has its own direction, so that a label cannot reverse it. The blank is inside a span,
  * which has no underline. */
 static void end_label(struct buf *out, struct slice host)
 {
-    markup_add(out, "<span class=\"host\"> <bdi dir=\"ltr\">(");
+    markup_add(out, "<span class=\"gap\"> </span><bdi class=\"host\" dir=\"ltr\">(");
     buf_add_html(out, host);
-    markup_add(out, ")</bdi></span></a>");
+    markup_add(out, ")</bdi></a>");
 }
 
 static void add_person(struct buf *out, const struct part *part)

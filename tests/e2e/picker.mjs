@@ -150,7 +150,7 @@ test('a name is found without its ligatures, in any order, and after from:', lim
     ['from:Søren Kjær', soren], ['from:soren kjaer', soren], ['from:soren Nair', soren], ['from:Priya Nair black'],
     ['from:Priya "Nair"'], ['from:Priya Na']]) {
     const search = () => must(node, `GET /api/search?q=${encodeURIComponent(words)}`, kari);
-    await becomes(async () => [words, ...(await search()).messages.map(one => one.number)], [words, ...numbers]);
+    await becomes(async () => [words, ...(await search()).results.map(one => one.number)], [words, ...numbers]);
   }
   await open(`/${await create('Nobody yet')}/members`);
   for (const [typed, name] of [['kjaer', 'Søren Kjær'], ['kjær', 'Søren Kjær'], ['lee sam', 'Sam Lee']]) {

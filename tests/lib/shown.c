@@ -22,8 +22,8 @@ static const char *const openers[] = {
     "li class=\"in1\"",
     "li class=\"in2\"",
     "li class=\"in3\"",
-    "span class=\"host\"",
-    "bdi dir=\"ltr\"",
+    "span class=\"gap\"",
+    "bdi class=\"host\" dir=\"ltr\"",
     "span class=\"mention w-*\"",
     "span class=\"mention to-all\"",
     "span class=\"mention to-here\"",
@@ -157,7 +157,8 @@ static const char *restore_links(struct buf *out, struct slice html)
         struct slice address = slice_cut(&html, '"');
         slice_cut(&html, '>');
         struct slice rest = cut_at(&html, "</a>");
-        struct slice label = cut_at(&rest, "<span class=\"host\"> <bdi dir=\"ltr\">(");
+        struct slice label =
+            cut_at(&rest, "<span class=\"gap\"> </span><bdi class=\"host\" dir=\"ltr\">(");
         if (rest.len == 0) {
             buf_add(out, label);
             continue;

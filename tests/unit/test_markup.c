@@ -260,7 +260,8 @@ static void addresses_are_links(void **state)
 }
 
 #define LABEL(href, label, host) \
-    LINK_TO(href, label "<span class=\"host\"> <bdi dir=\"ltr\">(" host ")</bdi></span>")
+    LINK_TO(href,                \
+            label "<span class=\"gap\"> </span><bdi class=\"host\" dir=\"ltr\">(" host ")</bdi>")
 
 static void a_label_always_shows_its_host(void **state)
 {
