@@ -19,7 +19,7 @@ void clock_add_rfc3339(struct buf *buf, int64_t wall_ms, int with_ms);
 /* Reads exactly that form, with or without milliseconds, from 1970 on. Pure. */
 struct slice;
 bool clock_parse_rfc3339(struct slice text, int64_t *wall_ms);
-/* Also reads an offset from UTC, a fraction of any length, and "t" and "z". No leap second. Pure. */
+/* Also reads an offset from UTC, any fraction, and "t" and "z", but no leap second. Pure. */
 bool clock_parse_any_rfc3339(struct slice text, int64_t *wall_ms);
 
 /* A date and time of the Gregorian calendar, without a time zone. */

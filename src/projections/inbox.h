@@ -98,7 +98,7 @@ void inbox_list(struct buf *items, const struct inbox_reader *reader, unsigned p
 enum { INBOX_ALL_ROOMS = 0 };
 
 /* Fills an empty buffer with the person's saved messages in one room or all, struct later_row each.
- * Reminders come first, by their time, and then the others, the last saved first. Uses no marker. */
+ * Reminders come first, by their time. The others follow, the last saved first. */
 void inbox_later(struct buf *items, const struct inbox_reader *reader, uint64_t room);
 
 /* Has this message, edit or later_due made an item for the person? It may be read already. */

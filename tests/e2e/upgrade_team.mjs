@@ -240,6 +240,13 @@ function rollingUpgrade(release, oldFormat) {
       assert.equal((await ask(two, 'PATCH /api/rooms/lobby', eve, body)).value.error, 'not_yet');
   });
 
+  test('saving a message waits', limit, async () => {
+    const eve = await signIn(two, 'eve');
+    const { number } = (await sameHistory()).findLast(event => event.type === 'message_sent' && event.room[0] !== '~');
+    assert.equal((await ask(two, `PUT /api/me/later/${number}`, eve)).value.error, 'not_yet');
+    assert.deepEqual(await must(two, 'GET /api/me/later', eve), { items: [] });
+  });
+
   test('a pause and quiet days wait, but the other choices are saved', limit, async () => {
     const eve = await signIn(two, 'eve'), choose = 'PATCH /api/me/notifications';
     for (const [what, body] of [['PUT /api/me/pause', { expires_in: 60 }], [choose, { quiet_days: ['sun'] }]])
