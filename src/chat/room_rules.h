@@ -1,5 +1,5 @@
 /* The rules about rooms that depend on the state of the chat: who is in a room, who manages it,
- * and how its switches are set. The leader and chat_apply both check them, in the order of the log.
+ * and how its switches are set. The leader and chat_apply both check them, in the log's order.
  * Pure.
  */
 #pragma once

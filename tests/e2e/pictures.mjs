@@ -8,6 +8,7 @@ import path from 'node:path';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { newTab, startCompany } from '../lib/tea_company.mjs';
+import { addPerson } from '../lib/team.mjs';
 import { until } from '../lib/wait.mjs';
 
 const [out, pattern = ''] = process.argv.slice(2);
@@ -178,7 +179,8 @@ async function switches(tabs, company) {
   for (const tab of readers) await tab.context.close();
   await pictures(tabs, 'switches', `${url}/-/rooms/bulletin`, tab => tab.page.focus('#default'));
   await pictures(tabs, 'groups', `${url}/bulletin`, write('@bu'), shows('#complete [role=option]'));
-  await pictures(tabs, 'crowd', `${url}/bulletin`, write('@channel lunch?'), click('#send'), shows('.ask'));
+  for (const login of ['anna', 'ben', 'cleo', 'dev']) await addPerson(company.cluster, login);
+  await pictures(tabs, 'crowd', `${url}/lobby`, write('@channel lunch?'), click('#send'), shows('.ask'));
 }
 
 async function alerts(tabs, company) {
