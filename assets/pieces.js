@@ -1,6 +1,7 @@
 // The bytes of unsent files, in IndexedDB. They are ArrayBuffers, because Safari's private windows
 // refuse Blobs. A piece's key is [message id, place of the file, offset].
-import { Upload } from "./upload.js";
+
+export const PIECE = 512 * 1024; // bytes; one request uploads one piece
 
 export class Pieces {
   /** Runs one transaction. Rejects if the storage is blocked or full. Only a write creates the
@@ -30,8 +31,8 @@ export class Pieces {
   /** @param {string} id @param {Blob[]} blobs @param {() => unknown} isWanted */
   static async write(id, blobs, isWanted) {
     for (const [place, blob] of blobs.entries()) {
-      for (let offset = 0; offset < blob.size; offset += Upload.PIECE) {
-        const piece = await blob.slice(offset, offset + Upload.PIECE).arrayBuffer();
+      for (let offset = 0; offset < blob.size; offset += PIECE) {
+        const piece = await blob.slice(offset, offset + PIECE).arrayBuffer();
         if (!isWanted()) return;
         await Pieces.use(pieces => pieces.put(piece, [id, place, offset]), true);
       }

@@ -17,6 +17,7 @@ export class Prepare {
    * then stays as it is, because it is stored only after this. @param {File} file
    * @returns {Promise<Prepared>} */
   static async file(file) {
+    rare("upload"); // so that Send need not wait for it
     for (let seconds = 0; seconds < 30; seconds++) {
       /** @type {typeof import("./rare_prepare.js") | undefined} */
       const script =

@@ -28,7 +28,6 @@ import { Emoji } from "./emoji.js";
 import { Lines } from "./lines.js";
 import { rare } from "./rare.js";
 import { Reading } from "./reading.js";
-import { Upload } from "./upload.js";
 import { Wake } from "./wake.js";
 
 document.documentElement.classList.add("scripted");
@@ -47,5 +46,5 @@ say.join().receive("ok", () => {
 // Only for tests and the browser's console.
 Object.assign(window, {
   liveSocket: live,
-  livetea: { markUnread, outbox, wake, Directory, Emoji, Lines, Reading, Upload, Wake },
+  livetea: { markUnread, outbox, rare, wake, Directory, Emoji, Lines, Reading, Wake },
 });

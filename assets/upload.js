@@ -1,4 +1,5 @@
 // Uploads one file, piece by piece, at whichever node is there (docs/http-api.md).
+import { PIECE } from "./pieces.js";
 
 /**
  * @typedef {object} UploadState  with this, another tab or the next visit can continue
@@ -17,7 +18,6 @@
  */
 
 export class Upload {
-  static PIECE = 512 * 1024;
   static PATIENCE_MS = 15_000; // a request without progress is repeated after this time
   static BLOCKED_MAX = 8;      // requests in a row that reach no node, although the chat works
 
@@ -55,7 +55,7 @@ export class Upload {
     const { state, world } = this;
     for (let failures = 0, blocked = 0; !state.token;) {
       await this.begin();
-      const from = state.offset ?? 0, { status, response } = await this.put(from, await this.bytes.slice(from, from + Upload.PIECE));
+      const from = state.offset ?? 0, { status, response } = await this.put(from, await this.bytes.slice(from, from + PIECE));
       const { upload, offset = from, error, message } = response ?? {};
       Object.assign(state, { token: upload, offset: upload ? this.bytes.size : offset });
       const isGood = upload || offset > from, mayPass = [0, 408, 409, 410, 502, 503, 504].includes(status);

@@ -5,8 +5,8 @@
 // and can continue when the lease ends.
 import { Chosen } from "./chosen.js";
 import { Outbox } from "./outbox.js";
-import { Pieces } from "./pieces.js";
-import { Upload } from "./upload.js";
+import { PIECE, Pieces } from "./pieces.js";
+import { rare } from "./rare.js";
 /** @import { ChosenFile } from "./chosen.js" */
 /** @import { Message } from "./outbox.js" */
 /** @import { UploadState, UploadWorld } from "./upload.js" */
@@ -124,7 +124,7 @@ export class Uploads {
 
   /** @param {string} id @param {number} place @param {number} offset */
   async read(id, place, offset) {
-    const blob = this.held.get(id)?.[place]?.slice(offset, offset + Upload.PIECE);
+    const blob = this.held.get(id)?.[place]?.slice(offset, offset + PIECE);
     const piece = await (blob?.arrayBuffer() ?? Pieces.read(id, place, offset)).catch(() => {});
     if (!piece) throw new Error("This browser no longer has the file. Choose it again.");
     return piece;
@@ -136,7 +136,7 @@ export class Uploads {
     for (const [place, { name, size, isPreview }] of parts.entries()) {
       const held = this.held.get(id)?.[place], pieces = held ? [held] : [];
       try {
-        for (let offset = 0; !held && offset < size; offset += Upload.PIECE) pieces.push(new Blob([await this.read(id, place, offset)]));
+        for (let offset = 0; !held && offset < size; offset += PIECE) pieces.push(new Blob([await this.read(id, place, offset)]));
         if (!isPreview) files.push(new File(pieces, name));
       } catch {
         // The message has said so.
@@ -153,27 +153,11 @@ export class Uploads {
       if (!signal.aborted) this.note(id, { round, states, trouble });
       this.onProgress();
     };
-    const uploads = parts.map(({ name, size }, place) => new Upload(name,
-      { size, slice: async from => (size ? this.read(id, place, from) : new ArrayBuffer(0)) }, { ...this.world, report, signal }, states[place]));
-    /** @type {Partial<Message>} */
-    let result, name = "";
     this.job = { id, stop };
-    try {
-      /** @type {NonNullable<Message["files"]>} */
-      const files = [];
-      for (const step of /** @type {const} */ (["begin", "send"])) {
-        for (const [place, upload] of uploads.entries()) {
-          const { isPreview } = parts[place];
-          if (!isPreview) name = upload.name;
-          const token = await upload[step]();
-          if (token && isPreview) files[files.length - 1].preview = token;
-          else if (token) files.push({ upload: token });
-        }
-      }
-      result = { files };
-    } catch (error) {
-      result = { refused: `${name}: ${/** @type {Error} */ (error).message}` };
-    }
+    /** @type {typeof import("./rare_upload.js")} */
+    const { uploadParts } = await rare("upload");
+    const result = await uploadParts(parts, states, (place, from) => this.read(id, place, from),
+      { ...this.world, report, signal });
     if (signal.aborted) return;
     report();
     stop.abort();

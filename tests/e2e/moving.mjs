@@ -96,8 +96,8 @@ function pageTests(way, kind) {
     await kari.choose(sample('shot.png', png(64, 48), 'image/png'));
     // The node fails once it has given its ticket. Only the move ends the request for the bytes.
     await tab.page.exposeFunction('fail', () => node[canChoose ? 'silence' : 'freeze']());
-    await tab.page.evaluate(() => {
-      const { Upload } = window.livetea, { put } = Upload.prototype;
+    await tab.page.evaluate(async () => {
+      const { Upload } = await window.livetea.rare('upload'), { put } = Upload.prototype;
       Upload.PATIENCE_MS = 3_600_000;
       Upload.prototype.put = async function (...given) {
         Upload.prototype.put = put;

@@ -173,7 +173,7 @@ describe('the message box', () => {
       await kari.enter();
       await kari.waiting.getByText('A proxy answered in place of the chat (502). Trying again…').waitFor();
     }));
-    await kari.page.evaluate('livetea.Upload.BLOCKED_MAX = 2');
+    await kari.page.evaluate('liveteaRare.upload.Upload.BLOCKED_MAX = 2');
     await answering(kari, 502, async () => {
       await kari.drop(shot);
       await kari.enter();
@@ -181,7 +181,7 @@ describe('the message box', () => {
     });
     await kari.button('Discard').click();
     const gate = await kari.gate(0);
-    await kari.page.evaluate('Object.assign(livetea.Upload, { BLOCKED_MAX: 8, PATIENCE_MS: 300 })');
+    await kari.page.evaluate('Object.assign(liveteaRare.upload.Upload, { BLOCKED_MAX: 8, PATIENCE_MS: 300 })');
     await kari.drop(shot);
     await kari.enter();
     await kari.waiting.getByText('The upload was interrupted. Trying again…').waitFor();
