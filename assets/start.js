@@ -20,6 +20,7 @@ import "./setup_people.js";
 import "./setup_files.js";
 import "./setup_forms.js";
 import "./setup_me.js";
+import "./setup_later.js";
 import "./setup_installed.js";
 import "./setup_push.js";
 
