@@ -152,6 +152,8 @@ test('a name is found without its ligatures, in any order, and after from:', lim
     const search = () => must(node, `GET /api/search?q=${encodeURIComponent(words)}`, kari);
     await becomes(async () => [words, ...(await search()).results.map(one => one.number)], [words, ...numbers]);
   }
+  await addPerson(cluster, 'uv', { role: 'admin' });
+  const admin = await new Guest(node).signIn('uv');
   await open(`/${await create('Nobody yet')}/members`);
   for (const [typed, name] of [['kjaer', 'Søren Kjær'], ['kjær', 'Søren Kjær'], ['lee sam', 'Sam Lee']]) {
     await tab.page.locator('[data-people]').fill(typed);
@@ -160,7 +162,7 @@ test('a name is found without its ligatures, in any order, and after from:', lim
     await type(typed);
     await becomes(() => tab.page.locator('.finder [aria-selected] bdi').textContent(), name);
     await press('Escape');
-    assert.ok((await (await tab.context.request.get(`${node.url}/-/people?q=${typed}`)).text()).includes(name));
+    assert.ok((await admin.open(`/-/admin?q=${encodeURIComponent(typed)}`)).html.includes(name));
   }
 });
 

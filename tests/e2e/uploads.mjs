@@ -155,14 +155,29 @@ describe('the message box', () => {
     assert.deepEqual(gate.puts.map(({ offset }) => offset), [0, 0]);
   });
 
+  person('refuses an oversized file when it is chosen, but not a photo that shrinks', async kari => {
+    const huge = Buffer.alloc(4 << 20), note = text => kari.page.locator('.note').getByText(text).waitFor();
+    const photo = sample('photo.jpg', Buffer.concat([await kari.paint(4000, 300), huge]), 'image/jpeg');
+    await kari.choose(photo, sample('a.bin', huge), sample('b.bin', huge));
+    await note('a.bin, b.bin: A file can have at most 3 MiB.');
+    await kari.page.getByLabel('Send original').click();
+    await note('photo.jpg: A file can have at most 3 MiB.');
+    assert.deepEqual((await kari.send()).files.map(({ name }) => name), ['photo.jpg']);
+  });
+
   person('explains a refusal before any byte is sent, and Edit returns text and files', async kari => {
     const gate = await kari.gate();
+    // Send is faster than the preparation, and so than the check of the size.
+    let prepare;
+    const held = new Promise(done => { prepare = done; });
+    await kari.tab.context.route('**/rare_prepare.js*', async route => route.continue(await held));
     await kari.choose(shot, sample('huge.bin', Buffer.alloc(4 << 20)));
     await kari.enter('my words');
+    prepare();
     await kari.waiting.getByRole('alert').getByText(/^huge.bin: .*3(\.0)? MiB/).waitFor();
     assert.deepEqual(gate.puts, []);
     await kari.button('Edit').click();
-    await kari.page.getByLabel('Remove huge.bin').click();
+    await kari.page.locator('.note', { hasText: 'huge.bin' }).waitFor();
     const { text, files } = await kari.send();
     assert.deepEqual([text, files.length, await kari.download(files[0])], ['my words', 1, shot.buffer]);
   });
