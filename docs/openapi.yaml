@@ -1255,7 +1255,7 @@ paths:
       summary: End your pause
       description: Needs data format 5.
       security: *person
-      responses: *done
+      responses: *gone
   /api/me/unread:
     get:
       tags: [Accounts]
