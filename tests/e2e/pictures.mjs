@@ -111,6 +111,9 @@ async function pages(tabs, { cluster, node: { url }, thread, direct }) {
     'room-settings': '/-/rooms/launch', 'new-room': '/-/rooms?create=', 'new-direct': '/-/people',
     cluster: '/cluster', settings: '/-/settings', admin: '/-/admin', invitations: '/-/admin?show=invitations' };
   for (const [name, where] of Object.entries(paths)) await pictures(tabs, name, url + where);
+  await pictures(tabs, 'security', `${url}/-/security`);
+  await pictures(tabs, 'invited', url + paths.invitations, click('[value=invite-team]'), shows('#secret'));
+  await pictures(tabs, 'confirm', `${url}/-/admin?show=deleting`, click('#sender'), type('deploy\n'), shows('#confirm-form'));
   await pictures(tabs, 'files', `${url}/design`, tab => tab.page.locator('.file').last().scrollIntoViewIfNeeded());
   await pictures(tabs, 'viewer', `${url}/design`, click('.shot'), shows('.viewer img'));
   await pictures(tabs, 'pins', `${url}/launch`, openPanel('pins'), shows('#panel'));
