@@ -402,14 +402,15 @@ static void count_totals(struct counting *counting)
     if (mentions > 0) add_rule(&mine->css, slice_of("to-mentions"), 0, mentions);
     uint64_t replies = total.replies > counting->coming ? total.replies - counting->coming : 0;
     if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
-    uint64_t for_you = mentions + replies;
+    if (total.reminders > 0) add_rule(&mine->css, slice_of("to-later"), 0, total.reminders);
+    uint64_t for_you = mentions + replies + total.reminders;
     if (for_you > 0) {
         /* For setup_attention.js. Pushes have the same number. */
         buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", for_you);
         add_rule(&mine->css, slice_of("close"), 0, for_you); /* on phones, above a panel */
     }
     if (mentions > elsewhere) add_rule(&mine->css, slice_of("jump"), 0, here);
-    elsewhere += replies;
+    elsewhere += replies + total.reminders;
     if (elsewhere > 0 || counting->unread > counting->open_only) /* on phones, above a room */
         add_rule(&mine->css, slice_of("back"), counting->unread - counting->open_only, elsewhere);
     live->reader->title_count = counting->unread + for_you;

@@ -160,6 +160,23 @@ test('a followed reply that is also sent to the room counts once', limit, async 
   await hasTitle('(1) 1 for you · #lobby');
 });
 
+test('a due reminder is for the reader until it is done', limit, async () => {
+  const number = await say('design', 'order the tins');
+  await begin('/lobby');
+  await call('kari', `PUT /api/me/later/${number}`, {
+    due: new Date(Date.now() + 2000).toISOString(),
+  });
+  await hasTitle('(1) 1 for you · #lobby');
+  await hasIcon('favicon-for-you');
+  await sees(page.locator('#side .to-later .badge'));
+  await page.setViewportSize(PHONE);
+  await sees(page.locator('.back .badge'));
+  await go('/');
+  await sees(page.locator('#home .to-later .badge'));
+  await call('kari', `DELETE /api/me/later/${number}`);
+  await hasTitle('Rooms');
+});
+
 test('the sidebar scrolls to a room that the keyboard opens, and only then', limit, async () => {
   await begin('/backend');
   await page.keyboard.press('Alt+ArrowUp');
