@@ -151,16 +151,34 @@ export function remind(world, typed) {
   if (!note.value) note.focus();
 }
 
+let keepsFocus = false;
+
+/** A row loses the focus when it moves or goes. This returns the focus to it, or to its neighbour.
+ * @param {LaterWorld} world */
+function keepFocus({ hooks }) {
+  /** @type {(Element | null | undefined)[]} */
+  let places = [];
+  keepsFocus = true;
+  hooks.beforePatch.push(() => {
+    const row = document.activeElement?.closest(".saved > li");
+    const next = (row?.nextElementSibling ?? row?.previousElementSibling)?.querySelector("a");
+    places = row ? [document.activeElement, next, document.getElementById("later")] : [];
+  });
+  hooks.afterPatch.push(() => {
+    const place = places.find(one => one?.isConnected);
+    if (place instanceof HTMLElement && document.activeElement === document.body)
+      place.focus({ preventScroll: true });
+  });
+}
+
 /** Handles a button of the page Later. @param {LaterWorld} world @param {HTMLElement} button */
 export function press(world, button) {
   const row = button.closest("li");
   if (!row) return remind(world);
+  if (!keepsFocus) keepFocus(world);
   const [, name, number] = row.querySelector("a")?.pathname.split("/") ?? [];
   if (button.dataset.later === "time") return remindOf(world, `/${name}`, +number);
   set(world, `/${name}`, +number, "no");
-  // The row is about to go, and would take the focus with it.
-  const next = (row.nextElementSibling ?? row.previousElementSibling)?.querySelector("a");
-  (next ?? document.getElementById("later"))?.focus({ preventScroll: true });
 }
 
 /** Confirms a change that the cluster has stored.

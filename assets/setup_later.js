@@ -1,20 +1,26 @@
 // The ways to a reminder: a message's menu, /remind, and the page Later. See rare_later.js.
-import { outbox, say } from "./app.js";
+import { hooks, outbox, say } from "./app.js";
 import { features } from "./commands.js";
 import { People } from "./people.js";
 import { rare, whenLoaded } from "./rare.js";
 import { actions } from "./setup_messages.js";
 
-const world = { outbox, say, tell: (/** @type {string} */ sentence) => actions.tell(sentence) };
+const world = {
+  hooks,
+  outbox,
+  say,
+  tell: (/** @type {string} */ sentence) => actions.tell(sentence),
+};
 /** @typedef {typeof world} LaterWorld */
 
 actions.remindOf = (room, number) =>
   whenLoaded("later", later => later.remindOf(world, room, number));
 features["/remind"] = typed =>
   People.haveAccounts && whenLoaded("later", later => later.remind(world, typed));
-document.addEventListener("click", ({ target }) => {
+document.addEventListener("click", ({ target, detail }) => {
   const button = target instanceof Element && target.closest("[data-later]");
-  if (button) whenLoaded("later", later => later.press(world, button));
+  // The second click of a double click could hit the next row.
+  if (button && detail < 2) whenLoaded("later", later => later.press(world, button));
 });
 
 const { onSent } = outbox;

@@ -176,6 +176,28 @@ describe('pages', () => {
     },
   );
 
+  test('a tab in the background notifies again of a mention that comes back', limit, async () => {
+    await desk.page.evaluate(() => {
+      document.hasFocus = () => false;
+      window.titles = [];
+      window.Notification = class {
+        static permission = 'granted';
+        constructor(title) {
+          window.titles.push(title);
+        }
+        close() {}
+      };
+    });
+    const shown = place =>
+      until('it notifies', () => desk.page.evaluate(at => window.titles[at], place));
+    await go(desk, '/-/later');
+    const number = await say('@kari sign this');
+    assert.equal(await shown(0), 'Ola in #lobby');
+    await save(number, 1);
+    assert.equal(await shown(1), 'Reminder: Ola in #lobby');
+    await desk.page.evaluate(() => delete document.hasFocus);
+  });
+
   test('an edit, a removal and a lost room change the open page', limit, async () => {
     const { room } = await must(node, 'POST /api/rooms', ola, {
       name: 'Board',
@@ -231,7 +253,7 @@ describe('pages', () => {
         timeZone: 'Europe/Oslo',
       });
       assert.equal(clock, '09:00:00');
-      const found = async who => (await must(node, 'GET /api/search?q=raise', who)).messages.length;
+      const found = async who => (await must(node, 'GET /api/search?q=raise', who)).results.length;
       assert.deepEqual([await found(kari), await found(ola)], [1, 0]);
     },
   );
