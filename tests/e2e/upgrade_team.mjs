@@ -242,7 +242,7 @@ function rollingUpgrade(release, oldFormat) {
 
   test('saving a message waits', limit, async () => {
     const eve = await signIn(two, 'eve');
-    const { number } = (await sameHistory()).findLast(event => event.type === 'message_sent' && event.room[0] !== '~');
+    const [{ number }] = (await must(two, 'GET /api/rooms/questions/messages', eve)).messages;
     assert.equal((await ask(two, `PUT /api/me/later/${number}`, eve)).value.error, 'not_yet');
     assert.deepEqual(await must(two, 'GET /api/me/later', eve), { items: [] });
   });
