@@ -59,7 +59,7 @@ void room_name_fold(struct buf *out, struct slice name);
 /* A switch is a property of a room that is either on or off. Its row is all that it needs to be
  * applied, stored, set by the API and forms, listed in the API, and followed by open pages.
  *
- * member of struct room_state, name in the API, the kind that sets it, its bit in the stored flags */
+ * member of struct room_state, name in the API, the kind that sets it, its stored bit */
 #define ROOM_SWITCH_TABLE(X)                                                                    \
     X(is_archived, "archived", EVENT_ROOM_ARCHIVED, 1)                                          \
     X(is_default, "default", EVENT_ROOM_DEFAULT_SET, 2)                /* newcomers join it */  \

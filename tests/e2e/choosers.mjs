@@ -382,7 +382,7 @@ describe('with accounts', () => {
     assert.deepEqual((await tell(tomas, 'find', { text: 'SECRET' })).rooms, [{ name: 'Plans in secret', path: room }]);
     const kari = await (await new Guest(node).signIn('kari')).view();
     for (const where of [room, '/lobby']) assert.deepEqual(await tell(kari, 'reactors', { room: where, number }), { reactions: [] });
-    for (const text of ['secret', secret, 'ﷺ'.repeat(9000)]) assert.deepEqual(await tell(kari, 'find', { text }), { rooms: [], people: [] });
+    for (const text of ['secret', secret, 'ﷺ'.repeat(9000)]) assert.deepEqual(await tell(kari, 'find', { text }), { rooms: [], groups: [], people: [] });
     for (const login of ['', 'nobody', 7]) assert.deepEqual(await tell(kari, 'direct', { login }), {});
     await Promise.all([kari.close(), tomas.close()]);
   });

@@ -153,7 +153,8 @@ function bodiesOf(where, who) {
   if (where.startsWith('/api/')) {
     return ['{}', '{"text":"hello","reply_to":NUMBER}', '{"text":"hello","thread":NUMBER}', '{"pinned":true}',
       ...(manages ? ['{"text":"hello"}', '{"text":""}', '{"description":"hello"}',
-      '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"starred":true}', '{"keep":"1s","confirm":true}', '{"confirm":true}', '{"colour":"red"}', '{'] : [])];
+      '{"name":"hello"}', '{"archived":true}', '{"default":true}', '{"announcement":true}', '{"group":true}',
+      '{"starred":true}', '{"keep":"1s","confirm":true}', '{"confirm":true}', '{"colour":"red"}', '{'] : [])];
   }
   return ['room=KEY&back=/KEY&message=hello', 'room=TITLE', ...(manages ? ['do=change&name=hello', 'do=change&archived=true',
     `do=add&members=${who.login}`, 'do=remove&login=friend', 'do=delete&confirm=true', 'do=retain&keep=1s&confirm=true'] : [])];
