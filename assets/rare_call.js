@@ -38,7 +38,8 @@ export function call(pattern, { box, rest = "", done }) {
     target: "_blank",
     rel: "noopener noreferrer",
   });
-  link.onclick = link.onauxclick = event => {
+  /** @param {MouseEvent} event */
+  const start = event => {
     if (event.button > 1) return;
     box.outbox.add(room, `📞 Join the call: ${url}\n${rest}`.trim(), { thread });
     done?.();
@@ -46,6 +47,8 @@ export function call(pattern, { box, rest = "", done }) {
     log?.scrollTo({ top: log.scrollHeight });
     link.closest("dialog")?.close();
   };
+  link.addEventListener("click", start);
+  link.addEventListener("auxclick", start); // the middle button
   button.replaceWith(link);
   link.focus();
 }

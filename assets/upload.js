@@ -9,7 +9,8 @@ import { PIECE } from "./pieces.js";
  *
  * @typedef {object} UploadWorld
  * @property {(file: {name: string, size: number}) =>
- *   Promise<{ticket?: string, refused?: string, code?: string, wait?: number}>} ask  requests a ticket
+ *   Promise<{ticket?: string, refused?: string, code?: string, wait?: number}>} ask
+ *   requests a ticket
  * @property {() => string} [base]  the URL of the node to use
  * @property {EventTarget} [moves]  gets "move" when the page leaves that node
  * @property {(trouble: string) => void} [report]  called after each request; "" = it succeeded

@@ -105,7 +105,7 @@ async function firstVisit(strangers) {
 }
 
 async function pages(tabs, { cluster, node: { url }, thread, direct }) {
-  await cluster.cli(['config', 'set', 'ui.call_url', 'https://meet.example.com/{id}']); // never opened
+  await cluster.cli(['config', 'set', 'ui.call_url', 'https://meet.example.com/{id}']);
   const paths = { home: '/', threads: '/-/threads', mentions: '/-/mentions', room: '/launch', thread: `/launch/thread/${thread}`,
     direct: `/${direct}`, 'not-joined': '/garden', search: '/-/search?q=sencha', rooms: '/-/rooms',
     'room-settings': '/-/rooms/launch', 'new-room': '/-/rooms?create=', 'new-direct': '/-/people',

@@ -1,5 +1,5 @@
-// Sharing by a link: forwarding, a room's files and calls. Also the room's header and message box on
-// a phone, where the menu has these.
+// Sharing by a link: forwarding, a room's files and calls. Also the room's header and message box
+// on a phone, where the menu has these.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
