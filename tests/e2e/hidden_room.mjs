@@ -313,7 +313,9 @@ test('only members have written into the hidden rooms', limit, async () => {
     const text = await operate(cluster, `GET /api/events?kinds=all&after=${prepared}&limit=10000`);
     return text.includes(marker) && text.trim().split('\n').map(line => JSON.parse(line));
   });
-  const hidden = history.filter(event => event.room.startsWith('~'));
+  // The event own_room has started each caller's conversation with themselves.
+  const isOwnRoom = event => event.type === 'room_created' && !rooms.some(({ key }) => key === event.room);
+  const hidden = history.filter(event => event.room.startsWith('~') && !isOwnRoom(event));
   assert.deepEqual([...new Set(hidden.map(event => event.sender_id))].filter(id => id !== friend.id), [insider.id]);
 });
 

@@ -165,6 +165,7 @@ describe('pages', () => {
         await lists(desk, ['due', 'waiting', 'plain']);
       }
       await desk.accessible();
+      await desk.page.locator('#side .to-later .badge').waitFor();
       await desk.page.locator(`#result-${due}.unread a`).focus();
       await press('Tab', 'Enter');
       await button(desk, 'In 20 minutes').waitFor();
