@@ -104,6 +104,32 @@ static void a_group_is_found_by_any_of_its_whole_names(void **state)
     assert_reaches(fixture, "@designer @design-x `@design` me@design.org #design @tea @all", 0);
 }
 
+static void any_blank_ends_the_name_of_a_group(void **state)
+{
+    struct fixture *fixture = begin(state);
+    add_group(fixture, "design-ops", LISA);
+    add_group(fixture, "kari-ops", LISA);
+    assert_reaches(fixture, "@design\u00a0ops @design\u3000ops", 1u << OLA | 1u << PER);
+    assert_reaches(fixture, "@kari\u00a0ops", 1u << KARI);
+    assert_reaches(fixture, "@\u3000design", 0);
+}
+
+static void an_edit_reaches_a_group_with_a_longer_name(void **state)
+{
+    struct fixture *fixture = begin(state);
+    struct command edit = {.room = slice_of("tea"), .text = slice_of("@営業部")};
+    struct wording old = {.text = slice_of("@営業")};
+    LOCAL_BUF(list, MENTION_LIST_MAX);
+    LOCAL_BUF(edited, MENTION_LIST_MAX);
+    add_group(fixture, "営業", PER);
+    add_group(fixture, "営業部", LISA);
+    assert_true(find(&list, fixture, old.text));
+    old.mentions = buf_slice(&list);
+    assert_true(mentions_find(&edited, &edit, fixture->chat.accounts, fixture->chat.catalog, old));
+    assert_true(find(&list, fixture, edit.text));
+    assert_true(slice_equal(buf_slice(&edited), buf_slice(&list)));
+}
+
 static void a_group_has_only_active_people_and_yields_to_a_name(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -167,6 +193,8 @@ int main(void)
         STORE_TEST(each_switch_has_its_own_bit_and_needs_a_manager),
         STORE_TEST(every_node_refuses_the_posts_of_others),
         STORE_TEST(a_group_is_found_by_any_of_its_whole_names),
+        STORE_TEST(any_blank_ends_the_name_of_a_group),
+        STORE_TEST(an_edit_reaches_a_group_with_a_longer_name),
         STORE_TEST(a_group_has_only_active_people_and_yields_to_a_name),
         STORE_TEST(too_many_members_are_refused_and_a_repeat_is_free),
         STORE_TEST(format_4_has_no_groups),

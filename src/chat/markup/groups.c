@@ -1,5 +1,7 @@
 #include "chat/markup/groups.h"
 
+#include "base/text.h"
+
 static void try_name(struct group *best, const struct catalog *catalog, struct slice text,
                      size_t len)
 {
@@ -12,18 +14,19 @@ static void try_name(struct group *best, const struct catalog *catalog, struct s
         *best = (struct group){room, len};
 }
 
-struct group group_find(const struct catalog *catalog, struct slice text,
-                        const struct name_end *ends, size_t count)
+struct group group_find(const struct catalog *catalog, struct slice text)
 {
     struct group best = {.len = 0};
+    struct name_end ends[NAME_CODE_POINTS_MAX];
+    size_t len = 0;
     if (catalog == NULL) return best;
     /* A room's name may be longer than any person's, which is where `ends` stop. */
     try_name(&best, catalog, text, names_room(NULL, text));
-    for (size_t i = 0; i < count; i++) {
-        struct slice name = slice_first(text, ends[i].len);
-        if (slice_find(name, ' ') < name.len || names_has_sign(name)) break;
-        if (ends[i].is_after_letter) try_name(&best, catalog, text, name.len);
-    }
+    /* Only the first word counts: room_name_add would turn any blank into a hyphen. */
+    for (struct slice rest = text; len <= ROOM_MAX; len = text.len - rest.len)
+        if (names_sign(rest) > 0 || text_kind(text_next(&rest)) == TEXT_BLANK) break;
+    for (size_t i = names_ends(ends, slice_first(text, len)); i-- > 0;)
+        if (ends[i].is_after_letter) try_name(&best, catalog, text, ends[i].len);
     return best;
 }
 

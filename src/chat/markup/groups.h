@@ -13,9 +13,8 @@ struct group {
     size_t len; /* bytes of its name in the text; 0 = there is no such group */
 };
 
-/* Finds the group with the longest name that begins the text. `ends` come from names_ends. */
-struct group group_find(const struct catalog *catalog, struct slice text,
-                        const struct name_end *ends, size_t count);
+/* Finds the group with the longest name that begins the text. `catalog` may be NULL. */
+struct group group_find(const struct catalog *catalog, struct slice text);
 /* Appends the ids of the active people in the room. It looks at every account. */
 void group_add_members(struct buf *ids, const struct accounts *accounts,
                        const struct room_card *room);

@@ -131,12 +131,12 @@ static size_t add_new(void *owner, struct slice text)
     if (kept.len > 0 && kept.len >= len) mention = kept;
     if (is_mistaken(&listing->doubts, &mention, text))
         mention = mention_of(NULL, word.len > mention.len ? word.len : mention.len);
-    if (mention.kind == MENTION_GROUP) return add_group(listing, text, mention.len, NULL);
     /* A person's name wins, even if several people have it. */
-    struct group group = group_find(listing->looked_up <= MENTIONED_MAX ? listing->catalog : NULL,
-                                    text, ends, count);
+    struct group group =
+        group_find(listing->looked_up <= MENTIONED_MAX ? listing->catalog : NULL, text);
     if (group.len > len && group.len > kept.len)
         return add_group(listing, text, group.len, group.room);
+    if (mention.kind == MENTION_GROUP) return add_group(listing, text, mention.len, NULL);
     if (mention.kind == MENTION_HERE && listing->has_here) mention.ids.len = 0;
     listing->has_here |= mention.kind == MENTION_HERE;
     return add(listing, text, mention);
