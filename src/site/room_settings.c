@@ -11,7 +11,7 @@ struct room_settings_page {
     struct slice title, path, members, typed_name, kept, webhook;
     const char *sign, *about, *keep_help;
     bool takes_bots, may_manage, chooses_default, chooses_group, may_delete;
-    bool is_private, has_bots, is_name_taken;
+    bool needs_member, has_bots, is_name_taken;
     struct room_state state;
     struct form_choice *keeps;
     size_t keeps_count;
@@ -65,14 +65,15 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
                          const struct room_card *card)
 {
     const struct accounts *accounts = page->ctx->accounts;
-    view->is_private = room_is_private(card->key);
-    for (size_t i = 0; view->is_private && i < accounts_count(accounts); i++) {
+    bool is_private = room_is_private(card->key);
+    view->needs_member = is_private || card->state.is_announcement;
+    for (size_t i = 0; is_private && i < accounts_count(accounts); i++) {
         const struct account *account = accounts_at(accounts, i);
         view->has_bots |=
             account->role == ROLE_BOT && account_membership(account, &card->id) != NULL;
     }
     buf_printf(&page->text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
-    if (!view->is_private) buf_add(&page->text, slice_of(CHANNEL_PUBLIC));
+    if (!is_private) buf_add(&page->text, slice_of(CHANNEL_PUBLIC));
     text_escape_url(&page->text, card->key);
     buf_add(&page->text, slice_of("/TOKEN"));
     view->webhook = form_page_keep(page);
