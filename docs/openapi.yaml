@@ -575,7 +575,7 @@ paths:
                 blocks: &slackList {type: array, description: In Slack's format, items: {type: object, additionalProperties: true}}
                 attachments: *slackList
                 mrkdwn: {type: boolean, default: true}
-                link_names: {type: boolean, description: A bare @all in an attachment mentions everybody}
+                link_names: {type: boolean, description: A bare @all or group name in an attachment is a mention}
                 username: {type: string}
                 channel: {type: string, description: A room's name or key, example: '#ops'}
       responses: &webhookResponses
@@ -1331,7 +1331,9 @@ paths:
       tags: [Accounts]
       operationId: finishLater
       summary: Mark a saved message as done, which takes it off your list
-      description: It also succeeds if you had not saved the message.
+      description: |
+        It also succeeds if you had not saved the message. A message that is gone has left your list
+        already, and gets 404 `no_message` or 410 `removed`.
       security: *person
       responses: *later
   /api/me/notifications:

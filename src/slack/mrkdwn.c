@@ -7,13 +7,14 @@
 #include "slack/mrkdwn.h"
 
 #include "base/ascii.h"
+#include "base/limits.h"
 #include "base/text.h"
 #include "slack/emoji.h"
 
 enum {
     EMOJI_NAME_MAX = 64, /* bytes */
     COLOUR_CODE_MAX = 64,
-    BROADCAST_MAX = 10,          /* "everyone", and two bytes that show whether the name goes on */
+    WORD_MAX = ROOM_MAX + 8,     /* a group's name, and what shows whether the name goes on */
     IN_QUOTE = 2 * SLACK_IN_CODE /* a syntax: after ">>>" */
 };
 
@@ -289,52 +290,61 @@ static size_t take_quiet_name(const struct scan *scan)
     return len;
 }
 
-/* Copies the ASCII at the front as a mention will read it: wide letters count as plain ones, and
+/* Copies the word at the front as a mention will read it: wide letters count as plain ones, and
  * controls and colour codes are dropped. */
-static struct slice read_plain(char out[BROADCAST_MAX], struct slice text)
+static void read_plain(struct buf *out, struct slice text)
 {
-    size_t len = 0;
-    while (text.len > 0 && len < BROADCAST_MAX) {
+    while (text.len > 0 && !out->overflowed) {
         size_t code_len = colour_code_len(text);
         text = slice_skip(text, code_len);
         if (code_len > 0) continue;
+        const char *start = text.at;
         uint32_t point = text_next(&text);
+        if (point == U'＠' || ascii_is_one_of(point, "@ \t\r\n")) break;
         if (point >= U'Ａ' && point <= U'ｚ' && text_kind(point) >= TEXT_LETTER)
-            point -= U'Ａ' - 'A';
-        if (point >= 0xa0 || ascii_is_one_of(point, "\t\r\n")) break;
-        if (point >= ' ' && point < 0x7f) out[len++] = (char)point;
+            buf_add_char(out, (char)(point - U'Ａ' + 'A'));
+        else if (point >= 0xa0 || (point > ' ' && point < 0x7f))
+            buf_append(out, start, (size_t)(text.at - start));
     }
-    return slice_make(out, len);
 }
 
-/* The sign of a bare "@all" in a part that strangers may have written. A joiner after it ends the
- * mention. Code would not: an unclosed "`" before it would turn that inside out. */
-static size_t take_quoted_everybody(const struct scan *scan)
+/* Does the text after an "@" mention everybody, or a group? */
+static bool is_crowd(const struct slack_options *options, struct slice text)
 {
     static const char *const names[] = {"all", "channel", "everyone", "here"};
-    struct slice rest = scan->rest;
-    char plain[BROADCAST_MAX] = "";
-    if (!scan->text->is_quoting || text_is_inside_word(slack_text_last(scan->text))) return 0;
-    if (!slice_take(&rest, "@") && !slice_take(&rest, "＠")) return 0;
-    struct slice name = read_plain(plain, rest);
+    LOCAL_BUF(plain, WORD_MAX);
+    read_plain(&plain, text);
+    struct slice name = buf_slice(&plain);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         size_t len = strlen(names[i]);
         if (!ascii_is(slice_first(name, len), names[i])) continue;
         if (ascii_is_one_of(char_at(name, len), "-._")) len++;
         /* A login, such as "all-stars", is plain as it was sent. */
-        if (text_is_alnum(char_at(name, len)) && slice_starts(rest, slice_first(name, len + 1)))
-            break;
-        size_t sign_len = scan->rest.len - rest.len;
-        buf_add(scan->text->out, slice_first(scan->rest, sign_len));
-        buf_add(scan->text->out, slice_of(SLACK_JOINER));
-        return sign_len;
+        if (!text_is_alnum(char_at(name, len)) || !slice_starts(text, slice_first(name, len + 1)))
+            return true;
     }
-    return 0;
+    if (name.len == 0 || options->may_be_group == NULL) return false;
+    return options->may_be_group(options->owner, name) ||
+           (!slice_starts(text, name) && options->may_be_group(options->owner, text));
+}
+
+/* The sign of a bare "@all" or "@design" in a part that strangers may have written. A joiner after
+ * it ends the mention. Code would not: an unclosed "`" before it would turn that inside out. */
+static size_t take_quoted_crowd(const struct scan *scan)
+{
+    struct slice rest = scan->rest;
+    if (!scan->text->is_quoting || text_is_inside_word(slack_text_last(scan->text))) return 0;
+    if (!slice_take(&rest, "@") && !slice_take(&rest, "＠")) return 0;
+    if (!is_crowd(&scan->text->options, rest)) return 0;
+    size_t sign_len = scan->rest.len - rest.len;
+    buf_add(scan->text->out, slice_first(scan->rest, sign_len));
+    buf_add(scan->text->out, slice_of(SLACK_JOINER));
+    return sign_len;
 }
 
 static size_t take_name(const struct scan *scan)
 {
-    size_t len = take_quoted_everybody(scan);
+    size_t len = take_quoted_crowd(scan);
     return len == 0 && has(scan, SLACK_QUIET) ? take_quiet_name(scan) : len;
 }
 

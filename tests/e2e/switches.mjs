@@ -89,6 +89,8 @@ test('a bot posts announcements once a manager has added it', limit, async () =>
   for (const answer of [await add(ola), await hook(), await post(bot, 'alerts', 'Fire')])
     assert.deepEqual(codeOf(answer), REFUSED);
   assert.deepEqual(codeOf(await slack()), [200, 'restricted_action']);
+  const { html } = await (await new Guest(node).signIn('kari')).open('/-/rooms/alerts');
+  assert.ok(html.includes('First add the bot to this room'));
   for (const answer of [await add(kari), await hook(), await slack()])
     assert.deepEqual(codeOf(answer), [200, undefined]);
 });
@@ -224,6 +226,22 @@ test('a group reveals no private room, and the sender learns whom it missed', li
   await tab.open(`${node.url}/${direct.room}`);
   await tab.say('@legal help');
   await shown('.offer:has-text("@legal reached nobody. Only the people in this conversation")');
+});
+
+test('a stranger whom an attachment quotes calls no group', limit, async () => {
+  for (const name of ['security', '警備', 'ｑａ', 'ada'])
+    await create(name, ['per'], { group: true });
+  await create('issues', []);
+  const hook = (text, more) =>
+    must(node, `POST /api/hooks/issues/${bot}`, null, { attachments: [{ text }], ...more });
+  await hook('@ada: _@Security_ @secu\x1b[0mrity ＠警備の方 @ｑａ');
+  await hook(`${'@x '.repeat(3000)}@security`);
+  await hasUnread(ada, 'issues', 1, 0);
+  await hasUnread(per, 'issues', 0, 0);
+  await hook('<!subteam^S1|@security>');
+  await hook('@security', { link_names: true });
+  await hook('A comment', { text: '@security' });
+  await hasUnread(per, 'issues', 3, 0);
 });
 
 test('a text with too many groups is refused with its cause', limit, async () => {

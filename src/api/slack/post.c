@@ -8,6 +8,7 @@
 #include "base/little_endian.h"
 #include "base/repair.h"
 #include "base/text.h"
+#include "chat/markup/groups.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
@@ -87,6 +88,14 @@ static bool add_room(void *owner, struct buf *out, struct slice id)
     return true;
 }
 
+static bool may_be_group(void *owner, struct slice text)
+{
+    struct post *post = owner;
+    if (post->names++ >= LOOKUPS_MAX) return true;
+    size_t len = group_find(post->thread->catalog, text).len;
+    return len > 0 && !group_name_is_taken(post->thread->accounts, slice_first(text, len));
+}
+
 /* Adds the name that the tool gives itself, unless readers see it anyway. */
 static void add_name(struct post *post, struct slice name)
 {
@@ -102,9 +111,10 @@ static void add_name(struct post *post, struct slice name)
 
 void post_add(struct post *post, const struct json *payload)
 {
+    struct slack_options options = {
+        .owner = post, .add_user = add_user, .add_room = add_room, .may_be_group = may_be_group};
     add_name(post, json_text(payload, "username"));
-    slack_add(&post->text, payload,
-              &(struct slack_options){.owner = post, .add_user = add_user, .add_room = add_room});
+    slack_add(&post->text, payload, &options);
 }
 
 void post_add_words(struct post *post, struct slice words, unsigned syntax)

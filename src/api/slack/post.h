@@ -40,6 +40,7 @@ struct post {
     struct command_id first_id;
     uint32_t place;       /* of the message on its way; 0 = the first */
     unsigned lookups;     /* ids in the text that were looked up */
+    unsigned names;       /* names in attachments that were compared with the groups */
     size_t held;          /* bytes that it has added to thread->hooks_held */
     uint64_t deadline_ms; /* it waits for the rate limit until then */
     void (*done)(void *owner, const struct outcome *outcome);
