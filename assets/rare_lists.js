@@ -1,5 +1,5 @@
-// The lists of rooms in the sidebar and on the home page. A button at each edge leads to unread rows
-// that are scrolled out of sight. The row under the pointer stays in place when others come or go.
+// The lists of rooms in the sidebar and on the home page. A button at each edge leads to unread
+// rows that are out of sight. The row under the pointer stays in place when others come or go.
 import style from "style-lists";
 import { addStyle } from "./add_style.js";
 
@@ -86,10 +86,10 @@ function keepRow() {
   if (!bottom || hasOnlyScrolled) return hold(row);
   const wanted = list.scrollTop + moved - gap;
   gap = Math.max(-wanted, 0);
-  top.style.marginBottom = `${gap}px`;
+  top.style.margin = `0 0 ${gap}px`;
   const needed = wanted + gap + list.clientHeight;
-  bottom.style.marginTop = `${needed}px`; // too much; the next line takes the excess back
-  bottom.style.marginTop = `${Math.max(2 * needed - list.scrollHeight, 0)}px`;
+  bottom.style.margin = `${needed}px 0 0`; // too much; the next line takes the excess back
+  bottom.style.margin = `${Math.max(2 * needed - list.scrollHeight, 0)}px 0 0`;
   list.scrollTop = wanted;
   hold(row);
 }

@@ -5,8 +5,8 @@ import { rare } from "./rare.js";
 import { links } from "./setup_links.js";
 /** @import { Toast } from "./rare_toast.js" */
 
-/** Returns the number of mentions, direct messages, followed replies and due reminders. The reader's
- * private style has it (src/pages/my_rooms.c). */
+/** Returns the number of mentions, direct messages, followed replies and due reminders. The
+ * reader's private style has it (src/pages/my_rooms.c). */
 export const countForYou = () =>
   Number(
     /--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0,

@@ -300,7 +300,8 @@ describe('with accounts', () => {
     const reply = await post('ola', 'ops', 'Yes', { thread: hers });
     await equals('the threads', () => badge(kari, '.to-threads'), 1);
     assert.deepEqual(kari.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].number), [reply]);
-    await equals('the title', () => kari.title, '(1) 1 for you · #other - Live Tea'); // the room is not unread
+    // The room is not unread.
+    await equals('the title', () => kari.title, '(1) 1 for you · #other - Live Tea');
     await node.stop();
     await node.start();
     await cluster.ready();
