@@ -37,13 +37,13 @@ static void drop(struct projecting *p, struct later_row item)
 static void put(struct projecting *p, struct later_row item)
 {
     const struct later_row *old = tree_find(&p->tables[TABLE_LATER], &item);
+    open_list(p, item.person)->count++; /* first, so that the list outlasts its only item */
     if (old != NULL) drop(p, *old);
     *(struct later_row *)tree_open(&p->tables[TABLE_LATER], &item) = item;
     tree_open(&p->tables[TABLE_SAVERS], &(struct saver_row){item.room, item.number, item.person});
     if (item.due_ms != 0 && item.due_since == 0)
         tree_open(&p->tables[TABLE_TIMERS],
                   &(struct timer_row){item.due_ms, item.person, item.room, item.number});
-    open_list(p, item.person)->count++;
     note(p, &item);
 }
 
