@@ -298,13 +298,13 @@ static void read_plain(struct buf *out, struct slice text)
         size_t code_len = colour_code_len(text);
         text = slice_skip(text, code_len);
         if (code_len > 0) continue;
-        const char *start = text.at;
+        struct slice before = text;
         uint32_t point = text_next(&text);
         if (point == U'＠' || ascii_is_one_of(point, "@ \t\r\n")) break;
         if (point >= U'Ａ' && point <= U'ｚ' && text_kind(point) >= TEXT_LETTER)
             buf_add_char(out, (char)(point - U'Ａ' + 'A'));
         else if (point >= 0xa0 || (point > ' ' && point < 0x7f))
-            buf_append(out, start, (size_t)(text.at - start));
+            buf_append(out, before.at, before.len - text.len);
     }
 }
 
