@@ -79,7 +79,7 @@ static size_t list_threads(struct buf *threads, const struct live *live, uint64_
     struct inbox_reader reader = reader_inbox(live);
     LOCAL_BUF(list, INBOX_ARRAY_MAX);
     reader.read_after = read_after;
-    inbox_list(&list, &reader, INBOX_REPLIES | INBOX_READ);
+    inbox_list(&list, &reader, INBOX_REPLIES | INBOX_READ | INBOX_OWN);
     struct inbox_item *items = (void *)list.at;
     size_t count = list.len / sizeof *items;
     uint64_t unread = 0;

@@ -289,24 +289,25 @@ static void give_followed(const struct looking *looking, const struct named *nam
         wants_read(looking, looking->all) ? looking->reader->read_after : looking->all;
     if (key.number < wanted) key.number = wanted;
     if (is_marked && key.number > marker_seq(own)) key.number = marker_seq(own);
+    uint64_t first = key.number;                    /* of other people's replies */
+    if (first == followed->since + 1) key.number--; /* their own reply may have made them follow */
     struct tree_range range = tree_range(&looking->tables[TABLE_REPLIES], &key, 2);
     uint64_t read = 0;     /* the thread's position */
     bool is_final = false; /* `read` holds for all later replies */
     for (const struct reply_row *row; (row = tree_next(&range)) != NULL;) {
-        if (row->sender == looking->person || named_in(named, row->thread, row->number) != NULL)
+        struct inbox_item item = {
+            .number = row->number, .seq = row->seq, .thread = row->thread, .since = row->number};
+        bool is_own = row->sender == looking->person;
+        if (is_own && (looking->parts & INBOX_OWN) != 0) give(looking, item);
+        if (is_own || row->number < first || named_in(named, row->thread, row->number) != NULL)
             continue;
         if (row->number >= read && !is_final) {
             read = thread_position(looking->reader, row->thread, own, row->number);
             is_final = row->number >= read;
         }
         bool is_ahead = row->number >= read && (is_marked || row->number >= looking->all);
-        give(looking,
-             (struct inbox_item){.number = row->number,
-                                 .seq = row->seq,
-                                 .thread = row->thread,
-                                 .since = row->number,
-                                 .is_unread =
-                                     is_ahead && !is_left_to_room(looking, named, row, is_marked)});
+        item.is_unread = is_ahead && !is_left_to_room(looking, named, row, is_marked);
+        give(looking, item);
     }
 }
 

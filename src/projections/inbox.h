@@ -74,7 +74,8 @@ enum inbox_part {
     INBOX_NAMED = 4,    /* replies that name or quote the person */
     INBOX_REPLIES = 8,  /* those, and all others in followed threads */
     INBOX_READ = 16,    /* also the items that are read */
-    INBOX_MUTED = 32    /* also the replies in muted rooms */
+    INBOX_MUTED = 32,   /* also the replies in muted rooms */
+    INBOX_OWN = 64      /* with INBOX_READ: also the person's own replies */
 };
 
 struct inbox_item {

@@ -106,6 +106,20 @@ test('a reply can be marked as unread, which follows its thread and outlasts "Ma
   await Promise.all([view.close(), list.close()]);
 });
 
+test('the list of threads has those with only own replies, as read', limit, async () => {
+  const { say, choose, replies } = await roomOf('answered');
+  const thread = await say(ola, 'who has the key?');
+  const list = await (await new Guest(node).signIn('kari')).view('/-/threads');
+  for (const text of ['I have it', 'on my desk']) {
+    await say(kari, text, thread);
+    await until(`the list shows "${text}"`, () => list.html.includes(text));
+  }
+  assert.equal(await replies(kari), 0);
+  await choose(kari, thread, false);
+  await until('the thread has left the list', () => !list.html.includes('who has the key?'));
+  await list.close();
+});
+
 test('the switch works without JavaScript', limit, async () => {
   const { say } = await roomOf('switch');
   const thread = await say(ola, 'tea?'), address = `/switch/thread/${thread}`;
