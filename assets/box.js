@@ -320,8 +320,7 @@ export class Box {
     }
     const crowd = place === this.place && crowdOf(this);
     if (crowd) {
-      const answer = await Ask.show({ title: "Notify everybody in this room?", quote: text,
-        text: `${crowd} people are in this room.`, yes: "Send" });
+      const answer = await Ask.show({ ...crowd, quote: text, yes: "Send" });
       if (answer === null || text !== this.text) return;
     }
     if (place === this.place) this.send();

@@ -1,21 +1,33 @@
 // Decides whether a text notifies so many people that the page asks before it sends.
+import { Directory } from "./directory.js";
 /** @import { Box } from "./box.js" */
 
 const CROWD = 10;
 
-/** Does the text mention the whole room, outside code and addresses?
+/** Returns the names that the text mentions outside code and addresses.
  * @param {string} text */
-const mentionsAll = text =>
-  /(?<![\da-z@])@(all|channel|everyone)(?![-._]?[\d\p{Ll}])/iu.test(
-    text.normalize("NFKC").replace(/(`+)[^]*?\1|:\/\/\S*/g, " "),
-  );
+function namesIn(text) {
+  const prose = text.normalize("NFKC").replace(/(`+)[^]*?\1|:\/\/\S*/g, " ");
+  const names = prose.toLowerCase().match(/(?<=(?<![\da-z@])@)(?:[-._]?[\d\p{Ll}])+/gu) ?? [];
+  return names.map(name => name.replace(/^(channel|everyone)$/, "all"));
+}
 
-/** Returns the number of people in the room if the box's text calls them all and they are many.
- * Otherwise returns 0. An edit that keeps such a mention notifies nobody again.
+/** Returns the question to ask if the box's text calls many people. An edit that keeps a mention
+ * notifies nobody again.
  * @param {Box} box */
-export function crowdOf({ text, about, isThread, inRoom }) {
-  if ((isThread && !inRoom?.checked) || !mentionsAll(text) || mentionsAll(about?.text ?? ""))
-    return 0;
+export function crowdOf({ text, about, room, isEditing, isThread, inRoom }) {
+  const kept = namesIn((isEditing && about?.text) || "");
   const count = Number(document.querySelector("#member-count, #here")?.textContent?.match(/\d+/));
-  return count >= CROWD ? count : 0;
+  const isLarge = count >= CROWD;
+  for (const name of namesIn(text).filter(one => !kept.includes(one))) {
+    const members = Directory.groupSizes.get(name) ?? 0;
+    // In a private room, a group mention reaches only the people of that room.
+    if (members >= CROWD && (isLarge || !room?.startsWith("/~")))
+      return { title: `Notify the group @${name}?`, text: `${members} people are in this group.` };
+    if (!isLarge || (isThread && !inRoom?.checked)) continue;
+    const size = `${count} people are in this room.`;
+    if (name === "all") return { title: "Notify everybody in this room?", text: size };
+    if (name === "here") return { title: "Notify everybody here who is online?", text: size };
+  }
+  return null;
 }

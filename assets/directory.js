@@ -8,9 +8,13 @@ import { People } from "./people.js";
  * @property {string} [login]
  * @property {string} [face]  HTML
  * @property {boolean} [bot]
+ * @property {number} [members]  the number of people in a group
  */
 
 export class Directory {
+  /** @type {Map<string, number | undefined>} of the groups that the server has suggested, by name */
+  static groupSizes = new Map();
+
   /** @param {(event: string, payload: object) => Promise<any>} request */
   constructor(request) {
     this.request = request;
@@ -60,6 +64,7 @@ export class Directory {
   /** Asks the server for more. @param {string} text */
   async find(text) {
     const asked = ++this.asked, found = await this.request("find", { text });
+    for (const { name, members } of found.groups ?? []) Directory.groupSizes.set(name.toLowerCase(), members);
     if (asked === this.asked) this.found = found;
   }
 }

@@ -103,6 +103,14 @@ static void begin_item(struct buf *out, struct slice name, struct slice path)
     json_add_text(out, "path", path);
 }
 
+static void add_group_size(struct buf *out, const struct accounts *accounts,
+                           const struct room_card *card)
+{
+    LOCAL_BUF(ids, SIZE_MAX / 2); /* the accounts are the real limit */
+    group_add_members(&ids, accounts, card);
+    json_add_u64(out, "members", ids.len / sizeof(struct sender_id));
+}
+
 static void add_rooms(struct buf *out, const struct directory_query *query, bool are_groups)
 {
     struct ranking ranking;
@@ -120,6 +128,7 @@ static void add_rooms(struct buf *out, const struct directory_query *query, bool
         card = ranking.best[i].item;
         if (are_groups && group_name_is_taken(query->accounts, card->name)) continue;
         begin_item(out, card->name, card->path);
+        if (are_groups) add_group_size(out, query->accounts, card);
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');

@@ -29,7 +29,7 @@ struct cards directory_list_rooms(const struct accounts *accounts, const struct 
 
 /* Adds the member "rooms":[{"name","path"}], best first. A private room is listed only for its
  * members. Archived rooms and direct conversations are not listed. Also adds "groups" in the same
- * form: the rooms that a text can mention. */
+ * form: the rooms that a text can mention, with the number of their "members". */
 void directory_add_rooms(struct buf *out, const struct directory_query *query);
 /* The same for an open cluster, from the rooms that the host lists. */
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed);

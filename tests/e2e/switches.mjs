@@ -313,3 +313,27 @@ test('@channel asks from ten people on, and names their number', limit, async ()
   await tab.sees('@channel lunch?');
   await hasUnread(per, 'lunch', 2, 0);
 });
+
+test('@here and a group of ten ask too, but not where they reach few', limit, async () => {
+  const asks = async title => {
+    await page.keyboard.press('Enter');
+    await shown(`dialog[open]:has-text("${title}"):has-text("10 people")`);
+    await page.keyboard.press('Escape');
+    await tab.box.fill('');
+  };
+  const callGroup = async () => {
+    await tab.type('@lunc');
+    await page.getByRole('option', { name: 'everybody in #lunch' }).click();
+    await tab.type('soup');
+  };
+  await tab.type('@here soup');
+  await asks('who is online');
+  await set('lunch', { group: true });
+  await tab.open(`${node.url}/${await create('kitchen', ['ola'])}`);
+  await callGroup();
+  await asks('the group @lunch');
+  await tab.open(`${node.url}/${await create('cooks', ['ola'], null, { private: true })}`);
+  await callGroup();
+  await page.keyboard.press('Enter');
+  await tab.sees('@lunch soup');
+});
