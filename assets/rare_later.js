@@ -4,6 +4,7 @@ import style from "style-later";
 import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
 import { checkTime, fieldValue, morningIn, presets } from "./later_times.js";
+import { readReminder } from "./later_words.js";
 /** @import { TypedCommand } from "./commands.js" */
 /** @import { Message } from "./outbox.js" */
 /** @import { LaterWorld } from "./setup_later.js" */
@@ -42,11 +43,13 @@ class ReminderForm {
   }
 
   /** Adds the times, and opens the form.
-   * @param {(due: Date) => unknown} choose  must close the dialog, or call `refuse` */
-  show(choose) {
+   * @param {(due: Date) => unknown} choose  must close the dialog, or call `refuse`
+   * @param {Date} [typed]  the time that the user has typed */
+  show(choose, typed) {
     const { dialog, form } = this;
     const list = Ask.add(form, "div", "", "presets");
-    for (const [name, dueAt] of Object.entries(presets)) {
+    const times = typed ? { "As you typed": () => typed, ...presets } : presets;
+    for (const [name, dueAt] of Object.entries(times)) {
       // The form may stay open for a while. "Tomorrow" then still means the day that it shows.
       const shown = dueAt(new Date());
       const isFixed = +dueAt(new Date(Date.now() + 1000)) === +shown;
@@ -59,7 +62,7 @@ class ReminderForm {
     }
     const time = addField(form, "Another date and time", "input");
     time.type = "datetime-local";
-    time.value = fieldValue(morningIn(new Date(), 1));
+    time.value = fieldValue(typed ?? morningIn(new Date(), 1));
     time.min = fieldValue(new Date());
     time.max = "9999-12-31T23:59"; // so that the year takes four digits
     form.append(this.refusal);
@@ -135,7 +138,8 @@ async function findOwnRoom({ outbox, say }, form) {
 export function remind(world, typed) {
   const form = new ReminderForm("New reminder");
   const note = addField(form.form, "Note", "textarea");
-  note.value = typed?.rest ?? "";
+  const read = readReminder(typed?.rest ?? "", new Date());
+  note.value = read.note;
   Ask.add(form.form, "p", "It is kept in your conversation with yourself.");
   form.show(async due => {
     const text = note.value.trim();
@@ -147,7 +151,7 @@ export function remind(world, typed) {
     world.outbox.add(room, text, { remind: +due });
     typed?.done();
     form.dialog.close();
-  });
+  }, read.due);
   if (!note.value) note.focus();
 }
 
@@ -171,6 +175,18 @@ function keepFocus({ hooks }) {
   });
 }
 
+/** @type {{number: number, restore: () => void}[]} the rows marked as done, the newest last */
+const finished = [];
+const undo = () => finished.pop()?.restore();
+
+addEventListener("keydown", event => {
+  const isUndo = (event.ctrlKey || event.metaKey) && !event.shiftKey && event.key === "z";
+  const isTyping = document.activeElement?.closest("input, textarea, dialog");
+  if (!isUndo || isTyping || !finished.length || !document.querySelector(".on-later")) return;
+  event.preventDefault();
+  undo();
+});
+
 /** Handles a button of the page Later. @param {LaterWorld} world @param {HTMLElement} button */
 export function press(world, button) {
   const row = button.closest("li");
@@ -179,12 +195,26 @@ export function press(world, button) {
   const [, name, number] = row.querySelector("a")?.pathname.split("/") ?? [];
   if (button.dataset.later === "time") return remindOf(world, `/${name}`, +number);
   set(world, `/${name}`, +number, "no");
+  const { due = "0" } = button.dataset;
+  finished.push({ number: +number, restore: () => set(world, `/${name}`, +number, due) });
 }
 
 /** Confirms a change that the cluster has stored.
  * @param {LaterWorld} world @param {Message} message */
-export function confirm({ tell }, { text }) {
+export function confirm({ tell }, { text, about }) {
   if (text === "no") tell("Marked as done.");
   else if (text === "0") tell("Saved for later.");
   else tell(`Reminder set for ${describe(new Date(+text))}.`);
+  const note = document.querySelector("body > .note");
+  if (!note || text !== "no" || finished.at(-1)?.number !== about) return;
+  const button = Ask.button(
+    note,
+    "Undo",
+    () => {
+      button.remove();
+      undo();
+    },
+    "undo",
+  );
+  button.ariaKeyShortcuts = "Control+Z";
 }

@@ -53,6 +53,7 @@ struct saved_row {
     struct result message;
     struct state state;
     struct html due; /* empty without a reminder */
+    uint64_t due_ms; /* 0 without a reminder */
 };
 
 struct later_page {
@@ -74,6 +75,7 @@ static void add_row(struct later_page *view, struct live *live, const struct lat
     if (item->due_ms != 0)
         when_add_html(&due, WHEN_FULL, (int64_t)item->due_ms, live_wall_ms(live), live->zone);
     row->due.text = arena_move(&view->v.mine.arena, &due);
+    row->due_ms = item->due_ms;
     row->state = states[state_of(item)];
     view->rows_count++;
 }

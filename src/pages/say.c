@@ -11,6 +11,7 @@
 #include "pages/person.h"
 #include "pages/reactors.h"
 #include "pages/result.h"
+#include "projections/later.h"
 
 enum { REPLY_MAX = 2048 };
 
@@ -238,7 +239,9 @@ static void on_own_room(struct live_event *event)
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(host), user, user);
     const struct room_card *card = catalog_find(page_catalog(host), buf_slice(&key));
-    if (card != NULL)
+    if (later_is_full(page_host(host)->projections, &user->id))
+        answer_text(event, "refused", slice_from(chat_rejection_message(CHAT_LATER_FULL)), NULL);
+    else if (card != NULL)
         answer_text(event, "room", card->path, NULL);
     else
         page_act_on(event, &action_open_direct, slice_of(""), user);

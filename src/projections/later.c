@@ -155,6 +155,13 @@ const struct later_row *later_made_due(const struct projections *projections,
     return item != NULL && item->due_since == event->number && !item->is_erased ? item : NULL;
 }
 
+bool later_is_full(const struct projections *projections, const struct sender_id *person)
+{
+    const struct later_list_row key = {.person = short_id(person)};
+    const struct later_list_row *list = tree_find(&projections->tables[TABLE_LATER_LISTS], &key);
+    return list != NULL && list->count == LATER_MAX;
+}
+
 bool later_was_refused(const struct projections *projections, const struct command *command,
                        uint64_t number)
 {

@@ -18,6 +18,7 @@ enum { LATER_MAX = 1000 }; /* items of one person */
 /* Returns the item that is due because of this event, or NULL. Takes any event. */
 const struct later_row *later_made_due(const struct projections *projections,
                                        const struct event *event);
+bool later_is_full(const struct projections *projections, const struct sender_id *person);
 /* Did a full list ignore this later_set, which has made the event `number`? If the projections lack
  * that event, the answer is what they would do now. */
 bool later_was_refused(const struct projections *projections, const struct command *command,

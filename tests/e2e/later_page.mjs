@@ -7,8 +7,43 @@ import { Guest, must, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
-const source = fs.readFileSync(new URL('../../assets/later_times.js', import.meta.url), 'base64');
-const { checkTime, presets } = await import(`data:text/javascript;base64,${source}`);
+const read = name => fs.readFileSync(new URL(`../../assets/${name}`, import.meta.url), 'utf8');
+const urlOf = source => `data:text/javascript,${encodeURIComponent(source)}`;
+const times = urlOf(read('later_times.js'));
+const { checkTime, fieldValue, presets } = await import(times);
+const { readReminder } = await import(
+  urlOf(read('later_words.js').replace('./later_times.js', times))
+);
+
+test('a typed time is read, and an unclear one stays in the note', () => {
+  process.env.TZ = 'Europe/Oslo';
+  const now = new Date('2031-03-29T10:00'); // the Saturday before summer time
+  for (const [text, time] of [
+    ['me tomorrow to call Bo', '03-30T09:00'],
+    ['me to call Bo Tomorrow at 3:30pm', '03-30T15:30'],
+    ['me at 12am on Monday to call Bo', '03-31T00:00'],
+    ['call Bo at 9', '03-30T09:00'],
+    ['call Bo at 3', '03-29T15:00'],
+    ['call Bo Saturday at noon', '04-05T12:00'],
+    ['me in an hour to call Bo', '03-29T11:00'],
+    ['call Bo in 5 min', '03-29T10:05'],
+    ['call Bo in 2 weeks', '04-12T09:00'],
+  ]) {
+    const { note, due } = readReminder(text, now);
+    assert.deepEqual([note, fieldValue(due)], ['call Bo', `2031-${time}`], text);
+  }
+  for (const note of [
+    'meet Bo',
+    'slides for Monday',
+    'water every Friday at 9',
+    'pay on May 3rd at 9',
+    'pay on 3 May at 9',
+    'pay in 2 days at 9',
+    'call at 25',
+    'call today at 8am',
+  ])
+    assert.deepEqual(readReminder(note, now), { note });
+});
 
 test('"Tomorrow at 9:00" and the other times are right across both changes of summer time', () => {
   for (const [zone, name, now, due] of [
@@ -217,6 +252,36 @@ describe('pages', () => {
     await lists(phone, []);
   });
 
+  test('Undo restores a done item with its time, by tap and by key', limit, async () => {
+    await save(await say('due'), 1);
+    await save(await say('waiting'), 600_000);
+    await save(await say('plain'));
+    await until('one is due', async () => (await items())[0].is_due);
+    const all = JSON.stringify(await items());
+    const areBack = () => until('all are back', async () => JSON.stringify(await items()) === all);
+    await lists(phone, ['due', 'waiting', 'plain']);
+    await button(phone, 'Done').nth(1).tap();
+    await button(phone, 'Undo').tap();
+    await areBack();
+    await go(desk, '/-/later');
+    for (const left of [['waiting', 'plain'], ['plain'], []]) {
+      await button(desk, 'Done').first().press('Enter');
+      await lists(desk, left);
+    }
+    await desk.accessible();
+    await press('Control+z', 'Control+z', 'Control+z');
+    await areBack();
+  });
+
+  test('/remind offers the typed time first', limit, async () => {
+    await desk.type('/remind me tomorrow at 3pm to call Bo\n');
+    await button(desk, 'As you typed').waitFor();
+    await press('Enter');
+    await lists(phone, ['call Bo']);
+    const due = new Date((await items())[0].due);
+    assert.equal(due.toLocaleTimeString('en-GB', { timeZone: 'Europe/Oslo' }), '15:00:00');
+  });
+
   test('/remind keeps its draft after Escape, and needs a note', limit, async () => {
     await desk.type('/remind\n');
     await button(desk, 'In 1 hour').click();
@@ -277,5 +342,10 @@ describe('pages', () => {
     await isMarked(desk, `li:has(+ #m-${number})`, 'Saved for later');
     await choose(`#m-${number}`, 'Save for later');
     await told(desk, /1,?000/);
+    await desk.type('/remind overflow\n');
+    await button(desk, 'In 1 hour').click();
+    await desk.page.locator('.remind [role=alert]', { hasText: /1,?000/ }).waitFor();
+    assert.equal(await desk.text, '/remind overflow');
+    assert.deepEqual((await must(node, 'GET /api/search?q=overflow', kari)).results, []);
   });
 });
