@@ -57,7 +57,9 @@ outbox.onSent = ({ id }, number) => {
 /** Returns false if this chat has no calls. @param {{box: Box}} typed */
 function startCall(typed) {
   const pattern = document.getElementById("room-head")?.dataset.call;
-  return !!pattern && whenLoaded("call", (/** @type {typeof import("./rare_call.js")} */ { call }) => call(pattern, typed));
+  const { place } = typed.box; // another room may be open when the script is here
+  return !!pattern && whenLoaded("call", (/** @type {typeof import("./rare_call.js")} */ { call }) =>
+    place === typed.box.place && call(pattern, typed));
 }
 features["/call"] = features["/huddle"] = startCall;
 addEventListener("click", ({ target }) => { if (target instanceof Element && target.closest(".call")) startCall({ box }); });

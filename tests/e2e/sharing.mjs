@@ -245,6 +245,26 @@ test('open pages offer calls while ui.call_url is set, each with a new link', li
   await button.waitFor({ state: 'detached' });
 });
 
+test('a call whose script comes late does not start in another room', limit, async t => {
+  await setCalls(`${serviceUrl}/{id}`);
+  t.after(() => setCalls(null));
+  await open(await privateRoom());
+  let release;
+  const held = new Promise(resolve => {
+    release = resolve;
+  });
+  await page.route('**/rare_call.js*', async route => route.continue(await held));
+  await page.getByRole('button', { name: 'Start a call' }).waitFor();
+  await page.keyboard.type('/call the layoffs\n');
+  await page.click(`#side a[href="/${room}"]`);
+  await page.locator(`#compose-form[action="/${room}"]`).waitFor();
+  release();
+  await page.locator('html:not(.waits)').waitFor();
+  assert.deepEqual(await page.locator('dialog blockquote').allTextContents(), []);
+  await page.goBack();
+  await becomes(() => tab.text, '/call the layoffs');
+});
+
 test('on a phone the name of a room is whole, and text gets the full width', limit, async () => {
   await setCalls(`${serviceUrl}/{id}`);
   await addRooms(cluster, 'Kari', ['customer-globex']);
