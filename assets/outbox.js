@@ -118,6 +118,7 @@ export class Outbox {
       text: Outbox.clean(text) };
     if (new TextEncoder().encode(JSON.stringify(Outbox.payload(message))).length > Outbox.FRAME_MAX - (message.parts?.length ?? 0) * Outbox.TOKENS_MAX) {
       message.refused = `That message is too long: ${[...text].length} characters.`;
+      this.reportNote(message, message.refused);
     }
     this.store.setItem(this.sender, `${this.tab} ${Date.now()}`); // the tab in use sends
     this.keep(message);
@@ -193,9 +194,16 @@ export class Outbox {
     return may;
   }
 
+  /** A reminder's refused note waits in a room that is not open.
+   * @param {Message} message @param {string} refused */
+  reportNote(message, refused) {
+    const where = "No reminder is set. The note is in your conversation with yourself.";
+    if (message.remind) this.onRefused(message, `${refused} ${where}`);
+  }
+
   /** @param {Message} message @param {string} refused */
   refuse(message, refused) {
-    if (message.remind) this.onRefused(message, refused); // its room is not open
+    this.reportNote(message, refused);
     if (Outbox.isText(message)) return this.keep({ ...message, refused, isTried: false });
     this.drop(message);
     this.onRefused(message, refused);

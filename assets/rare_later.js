@@ -3,8 +3,10 @@
 import style from "style-later";
 import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
-import { checkTime, fieldValue, morningIn, presets } from "./later_times.js";
+import { checkTime, fieldValue, presets } from "./later_times.js";
 import { readReminder } from "./later_words.js";
+import { Options } from "./options.js";
+import { labelled, OwnForm, timeField } from "./own_form.js";
 /** @import { TypedCommand } from "./commands.js" */
 /** @import { Message } from "./outbox.js" */
 /** @import { LaterWorld } from "./setup_later.js" */
@@ -14,78 +16,45 @@ const WAITING = "This will be saved when the connection is back.";
 
 addStyle(style);
 
-/** @param {Date} date */
-function describe(date) {
-  const now = new Date();
-  const isToday = date.toDateString() === now.toDateString();
-  return date.toLocaleString(
-    undefined,
-    isToday
-      ? { timeStyle: "short" }
-      : { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit" },
-  );
-}
+const { make } = Options;
 
-/** @template {"input" | "textarea"} T
- * @param {Element} form @param {string} label @param {T} tag */
-const addField = (form, label, tag) =>
-  Ask.add(form, "label", label).appendChild(document.createElement(tag));
-
-class ReminderForm {
-  /** @param {string} title */
-  constructor(title) {
-    this.dialog = Object.assign(document.createElement("dialog"), { className: "ask remind" });
-    this.form = this.dialog.appendChild(document.createElement("form"));
-    this.form.noValidate = true;
-    this.dialog.ariaLabel = title;
-    Ask.add(this.form, "h2", title);
-    this.refusal = Object.assign(Ask.add(this.form, "p", "", "refusal"), { role: "alert" });
-  }
-
-  /** Adds the times, and opens the form.
-   * @param {(due: Date) => unknown} choose  must close the dialog, or call `refuse`
-   * @param {Date} [typed]  the time that the user has typed */
-  show(choose, typed) {
-    const { dialog, form } = this;
-    const list = Ask.add(form, "div", "", "presets");
-    const times = typed ? { "As you typed": () => typed, ...presets } : presets;
-    for (const [name, dueAt] of Object.entries(times)) {
-      // The form may stay open for a while. "Tomorrow" then still means the day that it shows.
-      const shown = dueAt(new Date());
-      const isFixed = +dueAt(new Date(Date.now() + 1000)) === +shown;
-      const due = () => (isFixed && +shown > Date.now() ? shown : dueAt(new Date()));
-      Ask.add(
-        Ask.button(list, name, () => choose(due())),
-        "span",
-        describe(shown),
-      );
-    }
-    const time = addField(form, "Another date and time", "input");
-    time.type = "datetime-local";
-    time.value = fieldValue(typed ?? morningIn(new Date(), 1));
-    time.min = fieldValue(new Date());
-    time.max = "9999-12-31T23:59"; // so that the year takes four digits
-    form.append(this.refusal);
-    const buttons = Ask.add(form, "div", "", "row");
-    Ask.button(buttons, "Cancel", () => dialog.close(), "quiet");
-    Ask.add(buttons, "button", "Set reminder");
-    form.onsubmit = event => {
-      event.preventDefault();
-      event.stopPropagation();
-      const problem = checkTime(time.value, new Date());
-      if (problem) this.refuse(problem, time);
-      else choose(new Date(time.value));
-    };
-    dialog.onclose = () => dialog.remove();
-    document.body.appendChild(dialog).showModal();
-    list.querySelector("button")?.focus();
-  }
-
-  /** @param {string} sentence @param {HTMLElement} [field] */
-  refuse(sentence, field) {
-    this.refusal.textContent = sentence;
-    field?.focus();
-  }
+/** Opens a form that offers times.
+ * @param {LaterWorld} world
+ * @param {{title: string, content?: Node[], typed?: Date, done?: () => void}} parts
+ *   `typed` is a time from the command
+ * @param {(due: () => Date) => string | Promise<string>} save  gives its error, or "". The user may
+ *   choose another time while it waits. */
+function askTime({ shortTime }, { title, content = [], typed, done }, save) {
+  const list = make("div", { className: "presets" });
+  const time = timeField();
+  if (typed) time.value = fieldValue(typed);
+  let due = new Date(time.value);
+  const takeField = () => {
+    const problem = checkTime(time.value, new Date());
+    if (problem) time.focus();
+    else due = new Date(time.value);
+    return problem;
+  };
+  time.oninput = () => checkTime(time.value, new Date()) || takeField();
+  const fields = [...content, list, labelled("Another date and time", time)];
+  const buttons = { "Set reminder": () => takeField() || save(() => due) };
+  const form = new OwnForm(title, fields, buttons, done);
+  const times = typed ? { "As you typed": () => typed, ...presets } : presets;
+  /** @param {[string, (now: Date) => Date]} preset */
+  const addPreset = ([name, dueAt]) => {
+    // The form may stay open for a while. "Tomorrow" then still means the day that it shows.
+    const shown = dueAt(new Date());
+    const isFixed = +dueAt(new Date(Date.now() + 1000)) === +shown;
+    const button = Ask.button(list, name, () => {
+      due = isFixed && +shown > Date.now() ? shown : dueAt(new Date());
+      form.run(() => save(() => due));
+    });
+    Ask.add(button, "span", shortTime(shown));
+  };
+  Object.entries(times).forEach(addPreset);
+  form.dialog.classList.add("remind");
+  list.querySelector("button")?.focus();
+  return form;
 }
 
 /** @param {LaterWorld} world @param {string} room @param {number} about
@@ -98,16 +67,16 @@ function set({ outbox, tell }, room, about, body) {
 /** Asks when a message should come back.
  * @param {LaterWorld} world @param {string} room @param {number} number */
 export function remindOf(world, room, number) {
-  const form = new ReminderForm("Remind me of this message");
-  form.show(due => {
-    form.dialog.close();
-    set(world, room, number, String(+due));
+  askTime(world, { title: "Remind me of this message" }, due => {
+    set(world, room, number, String(+due()));
+    return "";
   });
 }
 
-/** Resolves to the path of the person's conversation with themselves, which the node creates if it
- * is missing. Keeps trying while the form is open. Resolves to "" if the node refuses.
- * @param {LaterWorld} world @param {ReminderForm} form */
+/** Requests the path of the person's conversation with themselves, which the node creates if it is
+ * missing. Keeps trying while the form is open.
+ * @param {LaterWorld} world @param {OwnForm} form
+ * @returns {Promise<{room?: string, refused?: string}>} */
 async function findOwnRoom({ outbox, say }, form) {
   while (form.dialog.open) {
     /** @type {{room?: string, refused?: string, wait?: number}} */
@@ -121,37 +90,40 @@ async function findOwnRoom({ outbox, say }, form) {
           .receive("error", again)
           .receive("timeout", again);
     });
-    if (reply.room) return reply.room;
-    if (reply.refused || Object.keys(reply).length === 0) {
-      form.refuse(reply.refused ?? "This node must be upgraded before it can set reminders.");
-      break;
-    }
+    if (reply.room || reply.refused) return reply;
+    if (Object.keys(reply).length === 0)
+      return { refused: "This node must be upgraded before it can set reminders." };
     await new Promise(done => {
       setTimeout(done, reply.wait ?? AGAIN_MS);
     });
   }
-  return "";
+  return {};
 }
 
 /** Asks for a note and its time. The typed command stays a draft until the outbox has the note.
  * @param {LaterWorld} world @param {Omit<TypedCommand, "box">} [typed] */
 export function remind(world, typed) {
-  const form = new ReminderForm("New reminder");
-  const note = addField(form.form, "Note", "textarea");
   const read = readReminder(typed?.rest ?? "", new Date());
-  note.value = read.note;
-  Ask.add(form.form, "p", "It is kept in your conversation with yourself.");
-  form.show(async due => {
-    const text = note.value.trim();
-    if (!text) return form.refuse("Write what the reminder is about.", note);
-    const slow = setTimeout(() => form.refuse("Waiting for the chat. Keep this form open."), 1000);
-    const room = await findOwnRoom(world, form);
+  const note = make("textarea", { value: read.note });
+  const help = make("p", {}, "It is kept in your conversation with yourself.");
+  const content = [labelled("Note", note), help];
+  const checkNote = () => {
+    if (note.value.trim()) return "";
+    note.focus();
+    return "Write what the reminder is about.";
+  };
+  /** @param {() => Date} due @returns {Promise<string>} */
+  const send = async due => {
+    const slow = setTimeout(() => form.explain("Waiting for the chat. Keep this form open."), 1000);
+    const { room, refused } = await findOwnRoom(world, form);
     clearTimeout(slow);
-    if (!room || !form.dialog.open) return; // cancelled, or an earlier click has sent it
-    world.outbox.add(room, text, { remind: +due });
-    typed?.done();
-    form.dialog.close();
-  }, read.due);
+    if (!room || !form.dialog.open) return refused ?? "Cancelled.";
+    const problem = checkNote(); // the user may have changed the note meanwhile
+    if (!problem) world.outbox.add(room, note.value.trim(), { remind: +due() });
+    return problem;
+  };
+  const parts = { title: "New reminder", content, typed: read.due, done: typed?.done };
+  const form = askTime(world, parts, due => checkNote() || send(due));
   if (!note.value) note.focus();
 }
 
@@ -201,10 +173,10 @@ export function press(world, button) {
 
 /** Confirms a change that the cluster has stored.
  * @param {LaterWorld} world @param {Message} message */
-export function confirm({ tell }, { text, about }) {
+export function confirm({ tell, shortTime }, { text, about }) {
   if (text === "no") tell("Marked as done.");
   else if (text === "0") tell("Saved for later.");
-  else tell(`Reminder set for ${describe(new Date(+text))}.`);
+  else tell(`Reminder set for ${shortTime(new Date(+text))}.`);
   const note = document.querySelector("body > .note");
   if (!note || text !== "no" || finished.at(-1)?.number !== about) return;
   const button = Ask.button(

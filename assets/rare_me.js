@@ -6,7 +6,9 @@ import style from "style-me";
 import { addStyle } from "./add_style.js";
 import { Ask } from "./ask.js";
 import { Chooser } from "./chooser.js";
+import { checkTime, morningIn } from "./later_times.js";
 import { Options } from "./options.js";
+import { labelled, OwnForm, timeField } from "./own_form.js";
 import { ask, deliver, NO_RESPONSE } from "./rare_forms.js";
 import { endPushes, mayLeave } from "./sign_out.js";
 /** @import { TypedCommand } from "./commands.js" */
@@ -24,12 +26,6 @@ const pausedText = () => document.getElementById("paused")?.textContent ?? "";
 /** @param {number} ms  since 1970 */
 const secondsUntil = ms => Math.ceil((ms - Date.now()) / 1000);
 
-/** That hour of tomorrow by the browser's clock, in ms since 1970. @param {number} hour */
-function tomorrowAt(hour) {
-  const now = new Date();
-  return +new Date(now.getFullYear(), now.getMonth(), now.getDate() + 1, hour);
-}
-
 /** Resolves to a sentence about the failure, or to "".
  * @param {MenuWorld} world @param {Record<string, string | number>} fields
  * @returns {Promise<string>} */
@@ -39,50 +35,11 @@ async function save(world, fields) {
   return refused ?? (wait ? NO_RESPONSE : "This was not saved. Reload the page, and try again.");
 }
 
-/** @param {string} text @param {HTMLElement} control */
-const labelled = (text, control) => make("label", {}, text, control);
-
 /** Returns a list to choose from, and a function that gives the chosen time in seconds from now.
  * @param {Record<string, () => number>} times  by label */
 function durations(times) {
   const select = make("select", {}, ...Object.keys(times).map(label => new Option(label)));
   return { select, seconds: () => times[select.value]() };
-}
-
-/** Shows a form until one of its buttons has succeeded. Enter presses the last button.
- * @param {string} title @param {(Node | string)[]} content
- * @param {Record<string, () => string | Promise<string>>} buttons  each gives its error, or ""
- * @param {TypedCommand} [typed] */
-function showForm(title, content, buttons, typed) {
-  const refusal = make("p", { className: "refusal", role: "alert" });
-  const row = make("div", { className: "row" });
-  const form = make("form", { method: "dialog" }, make("h2", {}, title), ...content, refusal, row);
-  const dialog = Chooser.open("", title, [form]);
-  dialog.className = "ask own-form";
-  dialog.onclick = null; // a stray click must not discard what was typed
-  Ask.button(row, "Cancel", () => dialog.close(), "quiet");
-  for (const [name, act] of Object.entries(buttons)) {
-    Ask.button(
-      row,
-      name,
-      async () => {
-        if (form.ariaBusy) return;
-        form.ariaBusy = "true";
-        refusal.textContent = await act();
-        form.ariaBusy = null;
-        if (refusal.textContent) return;
-        dialog.close();
-        typed?.done();
-      },
-      "quiet",
-    );
-  }
-  Object.assign(row.children[row.children.length - 1], { type: "submit", className: "" });
-  form.onsubmit = event => {
-    event.preventDefault();
-    event.stopPropagation();
-  };
-  return refusal;
 }
 
 /** @param {MenuWorld} world @param {TypedCommand} [typed] */
@@ -96,7 +53,7 @@ export function status(world, typed) {
     "Until cleared": () => 0,
     "1 hour": () => HOUR_S,
     "4 hours": () => 4 * HOUR_S,
-    Today: () => secondsUntil(tomorrowAt(0)),
+    Today: () => secondsUntil(new Date().setHours(24, 0, 0, 0)),
     "1 week": () => 7 * DAY_S,
   });
   const buttons = {
@@ -104,7 +61,7 @@ export function status(world, typed) {
     Save: () => save(world, { do: "status", text: field.value, expires_in: seconds() }),
   };
   const content = [labelled("Your status", field), labelled("For how long", select)];
-  showForm("Set a status", content, buttons, typed);
+  new OwnForm("Set a status", content, buttons, typed?.done);
   field.select();
 }
 
@@ -127,14 +84,15 @@ const pauseFor = (world, seconds) =>
 
 /** @param {MenuWorld} world @param {TypedCommand} [typed] */
 function showPause(world, typed) {
-  const end = make("input", { type: "datetime-local" });
+  const end = timeField();
   const until = Object.assign(labelled("Until", end), { hidden: true });
-  const morning = new Date(tomorrowAt(9)).toLocaleTimeString(undefined, { timeStyle: "short" });
+  const tomorrow = morningIn(new Date(), 1);
+  const morning = tomorrow.toLocaleTimeString(undefined, { timeStyle: "short" });
   const { select, seconds } = durations({
     "30 minutes": () => HOUR_S / 2,
     "1 hour": () => HOUR_S,
     "2 hours": () => 2 * HOUR_S,
-    [`Until tomorrow at ${morning}`]: () => secondsUntil(tomorrowAt(9)),
+    [`Until tomorrow at ${morning}`]: () => secondsUntil(+tomorrow),
     "Until another time": () => secondsUntil(Date.parse(end.value)),
   });
   select.onchange = () => {
@@ -142,12 +100,12 @@ function showPause(world, typed) {
   };
   const buttons = {
     ...(pausedText() && { Resume: () => save(world, { do: "resume" }) }),
-    Pause: () => pauseFor(world, seconds()),
+    Pause: () => (!until.hidden && checkTime(end.value, new Date())) || pauseFor(world, seconds()),
   };
   const help =
     pausedText() || "None of your devices is notified. Others can see that you have paused.";
   const content = [make("p", {}, help), labelled("For how long", select), until];
-  return showForm("Pause notifications", content, buttons, typed);
+  return new OwnForm("Pause notifications", content, buttons, typed?.done);
 }
 
 /** "/dnd 2h" and "/dnd off" need no dialog. @param {MenuWorld} world @param {TypedCommand} [typed] */
@@ -158,13 +116,13 @@ export async function pause(world, typed) {
   if (seconds) error = await pauseFor(world, seconds);
   else if (/^off$/i.test(text)) error = await save(world, { do: "resume" });
   if (text && !error) typed?.done();
-  else showPause(world, typed).textContent = error;
+  else showPause(world, typed).explain(error);
 }
 
 /** @param {MenuWorld} world */
 async function resume(world) {
   const error = await save(world, { do: "resume" });
-  if (error) showPause(world).textContent = error;
+  if (error) showPause(world).explain(error);
 }
 
 /** @param {MenuWorld} world */

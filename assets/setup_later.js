@@ -4,11 +4,13 @@ import { features } from "./commands.js";
 import { People } from "./people.js";
 import { rare, whenLoaded } from "./rare.js";
 import { actions } from "./setup_messages.js";
+import { shortTime } from "./times.js";
 
 const world = {
   hooks,
   outbox,
   say,
+  shortTime,
   tell: (/** @type {string} */ sentence) => actions.tell(sentence),
 };
 /** @typedef {typeof world} LaterWorld */

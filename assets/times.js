@@ -40,6 +40,9 @@ const styles = {
   full: date => `${dayName(date)}, ${styles.clock(date)}`,
 };
 
+/** The time of day, after its date unless that is today. */
+export const shortTime = styles.recent;
+
 /** @type {WeakMap<Element, string>} what each element had when it was last written */
 let written = new WeakMap();
 let writtenOn = new Date().toDateString();

@@ -42,6 +42,7 @@ endfunction()
 
 # Each rare_NAME.js is a bundle of its own, which assets/rare.js loads when it is needed.
 # It can import rare_NAME.css and its icons as the string "style-NAME".
+livetea_minify(style-own-form.txt ${ASSETS}/own_form.css)
 file(GLOB RARE_STYLES CONFIGURE_DEPENDS ${ASSETS}/rare_*.css)
 file(GLOB RARE CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/rare_*.js)
 foreach(module ${RARE})
@@ -50,7 +51,7 @@ foreach(module ${RARE})
     if(${ASSETS}/rare_${part}.css IN_LIST RARE_STYLES)
         livetea_icons(icons-${part}.css ${ASSETS}/${module})
         livetea_minify(style-${part}.txt ${ASSETS}/rare_${part}.css ${BUILT}/icons-${part}.css)
-        livetea_bundle(${module} ${module} style-${part})
+        livetea_bundle(${module} ${module} style-${part} style-own-form)
     else()
         livetea_bundle(${module} ${module})
     endif()

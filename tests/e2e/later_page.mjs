@@ -98,6 +98,18 @@ describe('pages', () => {
     for (const key of keys) await desk.page.keyboard.press(key);
   };
 
+  const isOnline = () => desk.page.evaluate(() => !!window.livetea.outbox.ask);
+
+  async function disconnect() {
+    await desk.expectsLoss().page.evaluate(() => window.liveSocket.disconnect());
+    await until('it is offline', async () => !(await isOnline()));
+  }
+
+  async function connect() {
+    await desk.page.evaluate(() => window.liveSocket.getSocket().connect());
+    await until('it is online', isOnline);
+  }
+
   async function choose(id, name) {
     await desk.page.locator(id).hover();
     await button(desk, 'More actions').click();
@@ -280,6 +292,44 @@ describe('pages', () => {
     await lists(phone, ['call Bo']);
     const due = new Date((await items())[0].due);
     assert.equal(due.toLocaleTimeString('en-GB', { timeZone: 'Europe/Oslo' }), '15:00:00');
+  });
+
+  test('a form that waits for the chat sends its latest note and time', limit, async () => {
+    await desk.type('/remind water\n');
+    await button(desk, 'In 1 hour').waitFor();
+    await disconnect();
+    await button(desk, 'In 1 hour').click();
+    await desk.page.getByText('Waiting for the chat').waitFor();
+    await button(desk, 'In 3 hours').click();
+    await desk.page.getByLabel('Note').fill('water the plants');
+    await connect();
+    assert.equal(await phone.page.textContent('.saved .body'), 'water the plants');
+    assert.equal(Math.round((Date.parse((await items())[0].due) - Date.now()) / 3_600_000), 3);
+  });
+
+  test('a form with too long a note says where the note is', limit, async () => {
+    for (const length of [70_000, 60_000]) {
+      await desk.page.locator('body > .note').evaluate(note => note.replaceChildren());
+      await desk.type('/remind\n');
+      await desk.page.getByLabel('Note').fill('tea '.repeat(length / 4));
+      await button(desk, 'In 1 hour').click();
+      await told(desk, /too long.*conversation with yourself/);
+      await desk.page.evaluate(() => {
+        const { outbox } = window.livetea;
+        outbox.drop(outbox.messages.find(one => one.refused));
+      });
+    }
+  });
+
+  test('a form confirms a distant time with its year', limit, async () => {
+    const year = String(new Date().getFullYear() + 2);
+    await button(phone, 'New reminder').tap();
+    await phone.page.getByLabel('Note').fill('passport');
+    await phone.page.getByLabel('Another date and time').fill(`${year}-01-05T09:00`);
+    await phone.page.locator('body > .note').evaluate(note => note.replaceChildren());
+    await button(phone, 'Set reminder').tap();
+    const said = await phone.page.locator('.note', { hasText: 'Reminder set' }).textContent();
+    assert.ok(said.includes(year), said);
   });
 
   test('/remind keeps its draft after Escape, and needs a note', limit, async () => {

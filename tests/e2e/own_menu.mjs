@@ -111,9 +111,16 @@ test('/dnd and /status open their features, and send no message', limit, async (
   await command('/dnd until teatime');
   await shows('.own-form .refusal', /Choose a time here/);
   await page.getByLabel('For how long').selectOption('Until another time');
-  await page.locator('.own-form input').fill('2020-01-01T10:00');
-  await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  await shows('.own-form .refusal', /in the future/);
+  for (const [time, error] of [
+    ['', /complete date/],
+    ['2020-01-01T10:00', /has passed/],
+    ['2087-03-30T02:30', /clocks skip/],
+    ['2087-03-30T12:30', /at most a year/],
+  ]) {
+    await page.locator('.own-form input').fill(time);
+    await page.getByRole('button', { name: 'Pause', exact: true }).click();
+    await shows('.own-form .refusal', error);
+  }
   await kari.accessible('the pause');
   await press('Escape');
   assert.equal(await kari.text, '/dnd until teatime');
