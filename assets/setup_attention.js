@@ -12,6 +12,9 @@ export const countForYou = () =>
     /--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0,
   );
 
+/** Nodes up to release 0.4.0 have neither the icon "for-you" nor rare_lists.js. */
+const isOldNode = () => !document.getElementById("side-top");
+
 // ---- the tab's icon ----
 
 const icon = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=icon]"));
@@ -19,7 +22,7 @@ const plainIcon = icon.getAttribute("href");
 
 function showIcon() {
   const isUnread = /^\(\d+\+?\) /.test(document.title);
-  const dotted = `/assets/favicon-${countForYou() ? "for-you" : "unread"}.svg`;
+  const dotted = `/assets/favicon-${countForYou() && !isOldNode() ? "for-you" : "unread"}.svg`;
   const href = serving() + (isUnread ? dotted : plainIcon);
   if (icon.href !== href) icon.href = href;
 }
@@ -75,7 +78,8 @@ function showLists() {
   const row = document.querySelector("#side .rooms [aria-current]")?.parentElement;
   if (row?.id !== openRoom && !row?.matches(":hover")) row?.scrollIntoView({ block: "nearest" });
   openRoom = row?.id;
-  for (const list of watching ? [] : document.querySelectorAll("#side .scroll, #home")) {
+  if (watching || isOldNode()) return;
+  for (const list of document.querySelectorAll("#side .scroll, #home")) {
     if (list.scrollHeight > list.clientHeight || list.matches(":hover")) watchLists();
   }
 }
