@@ -12,7 +12,7 @@ export const countForYou = () =>
     /--app-badge:(\d+)/.exec(document.querySelector("#lt style")?.textContent ?? "")?.[1] ?? 0,
   );
 
-/** Nodes up to release 0.4.0 have neither the icon "for-you" nor rare_lists.js. */
+/** Nodes up to release 0.4.0 lack the icon "for-you", rare_lists.js and rare_toast.js. */
 const isOldNode = () => !document.getElementById("side-top");
 
 // ---- the tab's icon ----
@@ -38,7 +38,7 @@ const world = { links, hooks, countForYou };
 export const toast = notice => toasts().then(({ show }) => show(notice, world));
 
 say.on("notice", notice => {
-  if (notice.ordinary || document.hidden || !document.hasFocus()) return;
+  if (notice.ordinary || isOldNode() || document.hidden || !document.hasFocus()) return;
   toasts().then(({ showMessage }) => showMessage(notice, world));
 });
 
