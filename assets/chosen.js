@@ -111,7 +111,8 @@ export class Chosen {
   }
 
   /** Drops a file that the server finds too large. Without a connection, the upload finds out.
-   * @param {ChosenFile} choice @param {string[]} names  of those refused before, to name them all */
+   * @param {ChosenFile} choice
+   * @param {string[]} names  of those refused before, to name them all */
   async checkSize(choice, names) {
     const { isOriginal } = choice, { name, size } = Chosen.result(choice).file;
     const { refused, code } = await this.box.uploads.world.ask({ name: "", size });

@@ -2,11 +2,11 @@
 import { Lines } from "./lines.js";
 
 // Our markup has no escapes, but this invisible character counts as a letter, and an "@" inside a
-// word is no mention.
+// word is not a mention.
 const NON_JOINER = "\u200c";
 const FENCE = "```";
 
-// An "@" is no mention in these, and they must stay usable.
+// An "@" is not a mention in these, and they must stay usable.
 const ADDRESS = /(?:^|[\s(])https?:\/\/[a-z\d][a-z\d.:-]*\/[\w/.?=&%#@-]*|[a-z\d]@/;
 const CODE = /^```\n[^`]*\n```$|`[^`\n]+`/;
 

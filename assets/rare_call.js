@@ -3,7 +3,7 @@ import { Ask } from "./ask.js";
 import { Lines } from "./lines.js";
 /** @import { Box } from "./box.js" */
 
-/** Whoever knows the id can join, so it has 128 random bits. Some services ignore case. */
+/** Anybody with the id can join, so it has 128 random bits. Some services ignore case. */
 function newId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, byte => byte.toString(16).padStart(2, "0")).join("");

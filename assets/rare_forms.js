@@ -77,7 +77,8 @@ export async function send(world, form, button) {
 }
 
 /** Posts fields to the path `back`. Calls `onReply` if the socket took them, so no new page comes.
- * @param {FormsWorld} world @param {{node: string, back: string, fields: Record<string, string>}} to
+ * @param {FormsWorld} world
+ * @param {{node: string, back: string, fields: Record<string, string>}} to
  * @param {(error?: string) => void} onReply */
 export async function deliver(world, { node, back, fields }, onReply) {
   if (node === location.origin) return post(node, fields, back);
