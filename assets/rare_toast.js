@@ -13,7 +13,7 @@ addStyle(style);
 
 /** @typedef {object} World
  * @property {{open: (path: string) => void}} links
- * @property {{afterPatch: ((root: ParentNode) => void)[]}} hooks
+ * @property {AbortSignal} signal  ends the notice
  * @property {() => number} countForYou */
 
 const SHOWN_MS = 8000;
@@ -27,8 +27,6 @@ box.innerHTML = `<button><b class="name"></b> <span class="name"></span></button
 const [opener, closer] = box.querySelectorAll("button");
 
 let timer = 0;
-/** @type {number | undefined} what was for the reader after the last change of the page */
-let count;
 /** @type {(() => void) | undefined} shows the notice that came while the reader was at this one */
 let showNext;
 /** @type {EventTarget | null} */
@@ -50,19 +48,6 @@ function closeSoon() {
   timer = setTimeout(() => (isInUse() ? closeSoon() : close()), SHOWN_MS);
 }
 
-/** A falling count may mean that the message was read or removed, or that its room is lost.
- * @param {World} world */
-function closeWhenCountFalls({ hooks, countForYou }) {
-  count = countForYou();
-  hooks.afterPatch.push(() => {
-    const before = count ?? 0;
-    count = countForYou();
-    if (count >= before) return;
-    showNext = undefined;
-    close();
-  });
-}
-
 closer.onclick = close;
 box.onkeydown = event => {
   if (event.key !== "Escape") return;
@@ -74,10 +59,10 @@ box.addEventListener("focusin", ({ relatedTarget }) => {
 });
 
 /** @param {Toast} toast @param {World} world */
-export function show(toast, world) {
+function show(toast, world) {
   showNext = box.isConnected && isInUse() ? () => show(toast, world) : undefined;
-  if (showNext) return;
-  if (count === undefined) closeWhenCountFalls(world);
+  if (showNext || world.signal.aborted) return;
+  world.signal.onabort = close;
   opener.children[0].textContent = toast.title;
   opener.children[1].textContent = toast.text;
   opener.onclick = () => {

@@ -3,7 +3,6 @@ import { hooks, person, say, store } from "./app.js";
 import { serving } from "./connection.js";
 import { rare } from "./rare.js";
 import { links } from "./setup_links.js";
-/** @import { Toast } from "./rare_toast.js" */
 
 /** Returns the number of mentions, direct messages, followed replies and due reminders. The
  * reader's private style has it (src/pages/my_rooms.c). */
@@ -30,16 +29,24 @@ new MutationObserver(showIcon).observe(document.head, { childList: true, subtree
 
 // ---- notices in the page ----
 
-/** @returns {Promise<typeof import("./rare_toast.js")>} */
-const toasts = () => rare("toast");
-const world = { links, hooks, countForYou };
-
-/** Shows a notice in the page for some seconds. @param {Toast} notice */
-export const toast = notice => toasts().then(({ show }) => show(notice, world));
+// A falling count may mean that a message was read or removed, or that its room is lost. That ends
+// all earlier notices, also those that still wait.
+let notices = new AbortController();
+let count = 0;
+hooks.afterPatch.push(() => {
+  const before = count;
+  count = countForYou();
+  if (count >= before) return;
+  notices.abort();
+  notices = new AbortController();
+});
 
 say.on("notice", notice => {
   if (notice.ordinary || isOldNode() || document.hidden || !document.hasFocus()) return;
-  toasts().then(({ showMessage }) => showMessage(notice, world));
+  const world = { links, countForYou, signal: notices.signal };
+  rare("toast").then((/** @type {typeof import("./rare_toast.js")} */ { showMessage }) =>
+    showMessage(notice, world),
+  );
 });
 
 // ---- the sidebar ----

@@ -132,6 +132,41 @@ test('/dnd and /status open their features, and send no message', limit, async (
   assert.deepEqual(kari.named('say'), []);
 });
 
+test('signing out in a private room leaves nothing of it in the browser', limit, async () => {
+  const { room } = await call('Per', 'POST /api/rooms', { name: 'Merger', private: true });
+  const per = await visit('Per', `/${room}`);
+  await per.page.fill('#compose', 'merger plans');
+  await per.page.evaluate(() => {
+    window.confirm = () => true;
+  });
+  await per.page.click('.foot .me');
+  await per.page.getByRole('button', { name: 'Sign out' }).click();
+  await per.page.getByText('You are signed out').waitFor();
+  const stored = await per.page.evaluate(() => JSON.stringify([localStorage, sessionStorage]));
+  assert.doesNotMatch(stored, /merger/i);
+  await per.page.goBack();
+  await per.page.locator('#login').waitFor();
+  await per.context.close();
+});
+
+test('a notice whose script comes late shows no removed text', limit, async () => {
+  await kari.open(`${node.url}/-/threads`);
+  let release;
+  const held = new Promise(resolve => {
+    release = resolve;
+  });
+  await page.route('**/rare_toast.js*', async route => route.continue(await held));
+  const { number } = await call('Ola', 'POST /api/rooms/lobby/messages', { text: '@kari oops' });
+  const badge = page.locator('#side .to-mentions .badge');
+  await badge.waitFor();
+  await call('Ola', `DELETE /api/rooms/lobby/messages/${number}`);
+  await badge.waitFor({ state: 'hidden' });
+  release();
+  await page.evaluate(() => window.livetea.rare('toast'));
+  assert.deepEqual(await page.locator('#toast span.name').allTextContents(), []);
+  kari.received.length = 0;
+});
+
 test('a pause holds back notices, and ends by itself on an open page', limit, async () => {
   const mention = text => call('Ola', 'POST /api/rooms/lobby/messages', { text: `@kari ${text}` });
   const notices = () =>
