@@ -16,6 +16,14 @@ const { make } = Options;
 const PRIVATE = "This message is private. Only people who can read it here will see it there.";
 const COPIED = "Everybody there will be able to read the text. Files are not copied.";
 
+/** Returns the quote of a public message if the line consists only of its link. A quote of such a
+ * line would show nothing but that link. @param {HTMLElement} line */
+function originalOf(line) {
+  const quote = line.querySelector(".linked a");
+  if (!(quote instanceof HTMLAnchorElement) || quote.pathname.startsWith("/~")) return null;
+  return /^https?:\S+$/.test(Lines.text(line)) && !line.querySelector(".files") ? quote : null;
+}
+
 export class Forward {
   /**
    * Opens the dialog.
@@ -26,7 +34,7 @@ export class Forward {
   constructor(line, link, { finder, box }) {
     this.line = line;
     this.sender = Lines.sender(line);
-    this.link = link;
+    this.link = originalOf(line)?.href ?? link;
     this.finder = finder;
     this.box = box;
     /** @type {Options<Destination>} */

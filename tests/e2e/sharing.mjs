@@ -96,6 +96,19 @@ test('forwarding keeps the draft of a renamed room, and the quote names files', 
   assert.match(await page.locator('.linked').innerText(), /Kari in #lobby\s+The plan\s+plan\.pdf/);
 });
 
+test('forwarding a forward without a comment links to the original', limit, async () => {
+  const link = `${node.url}/lobby/${(await write('lobby', 'The original')).number}`;
+  await open(room);
+  for (const comment of ['', ' Look']) {
+    const { number } = await write(room, link + comment);
+    await page.locator(`#m-${number} .linked`).waitFor();
+    await forward(`#m-${number}`);
+    await page.keyboard.type(`${room}\n`);
+    await becomes(() => tab.text, comment ? `${node.url}/${room}/${number}\n` : `${link}\n`);
+    await tab.box.fill('');
+  }
+});
+
 test('a reply can be forwarded to its own room, and leaves an edit alone', limit, async () => {
   const first = await write(room, 'When?');
   const { number } = await write(room, 'At three', { thread: first.number });
