@@ -158,7 +158,7 @@ export class Actions {
    * @param {string} sentence @param {Element | null} [line] */
   tell(sentence, line) {
     const place = (line ?? document.querySelector(".composer"))?.getBoundingClientRect();
-    const top = Math.min(Math.max(line ? place?.bottom ?? 0 : (place?.top || innerHeight) - 40, 60), innerHeight - 60);
+    const top = Math.min(Math.max(line ? place?.bottom ?? 0 : (place?.top || innerHeight - 100) - 40, 60), innerHeight - 60);
     this.note.style.top = `${top}px`;
     this.note.textContent = sentence;
     clearTimeout(this.noting);
