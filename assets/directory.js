@@ -31,6 +31,7 @@ export class Directory {
       isDirect: !!row.querySelector(".face, .i-user, .i-users"),
       face: Directory.faceIn(row),
       isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
+      isFolded: getComputedStyle(row.closest("li") ?? row).display === "none",
       isOpen: row.hasAttribute("aria-current"),
     }));
   }

@@ -22,7 +22,8 @@ export class Shortcuts {
       if (dialog) return;
       if (!step) return key === "/" ? Shortcuts.show() : finder.open();
       const rooms = step > 0 ? Directory.listed : Directory.listed.reverse(), at = rooms.findIndex(({ isOpen }) => isOpen);
-      const next = [...rooms.slice(at + 1), ...rooms.slice(0, Math.max(at, 0))].find(({ isUnread }) => isUnread || !shiftKey);
+      const next = [...rooms.slice(at + 1), ...rooms.slice(0, Math.max(at, 0))]
+        .find(({ isUnread, isFolded }) => isUnread || !(shiftKey || isFolded));
       if (next) go(next.path);
     }, true);
   }

@@ -309,6 +309,14 @@ test(
     await begin('/lobby');
     await button('Rooms').press('Enter');
     await listsRooms(['lobby']);
+    await say('zoo', 'old news');
+    await listsRooms(['lobby', 'zoo']);
+    await page.keyboard.press('Alt+ArrowDown');
+    await until('another room is open', async () => (await tab.path()) !== '/lobby');
+    assert.equal(await tab.path(), '/zoo', 'the key skips folded rooms');
+    await row('lobby').waitFor({ state: 'hidden' });
+    await page.goBack();
+    await row('lobby').waitFor();
     await say('zoo', 'news');
     await call('ola', 'POST /api/rooms', { name: 'empty', members: ['kari'] });
     await row('empty').waitFor({ state: 'attached' });
