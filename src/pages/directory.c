@@ -106,7 +106,7 @@ static void begin_item(struct buf *out, struct slice name, struct slice path)
 static void add_group_size(struct buf *out, const struct accounts *accounts,
                            const struct room_card *card)
 {
-    LOCAL_BUF(ids, SIZE_MAX / 2); /* the accounts are the real limit */
+    LOCAL_BUF(ids, ACCOUNTS_MAX * sizeof(struct sender_id));
     group_add_members(&ids, accounts, card);
     json_add_u64(out, "members", ids.len / sizeof(struct sender_id));
 }
