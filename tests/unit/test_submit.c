@@ -57,6 +57,13 @@ void web_thread_barrier(struct web_thread *one, void (*on_all)(void *owner, int 
     barrier_owner = owner;
 }
 
+/* NOLINTNEXTLINE(readability-inconsistent-*): `thread` would shadow the global */
+void web_thread_await_projections(struct web_thread *one,
+                                  void (*on_response)(void *owner, int status), void *owner)
+{
+    web_thread_barrier(one, on_response, owner);
+}
+
 static struct file_msg securing; /* zeroed if the files thread was not asked */
 
 /* NOLINTNEXTLINE(readability-inconsistent-*): `thread` would shadow the global */
