@@ -404,11 +404,10 @@ static void count_totals(struct counting *counting)
     if (replies > 0) add_rule(&mine->css, slice_of("to-threads"), 0, replies);
     if (total.reminders > 0) add_rule(&mine->css, slice_of("to-later"), 0, total.reminders);
     uint64_t for_you = mentions + replies + total.reminders;
-    if (for_you > 0) {
-        /* For setup_attention.js. Pushes have the same number. */
-        buf_printf(&mine->css, ".brand{--app-badge:%" PRIu64 "}", for_you);
-        add_rule(&mine->css, slice_of("close"), 0, for_you); /* on phones, above a panel */
-    }
+    /* For setup_attention.js, and for a panel's back arrow on phones. Pushes have this number. */
+    if (for_you > 0)
+        buf_printf(&mine->css, ".brand,.close{--app-badge:%" PRIu64 ";--m:\"%" PRIu64 "\"}",
+                   for_you, for_you);
     if (mentions > elsewhere) add_rule(&mine->css, slice_of("jump"), 0, here);
     elsewhere += replies + total.reminders;
     if (elsewhere > 0 || counting->unread > counting->open_only) /* on phones, above a room */
