@@ -71,6 +71,9 @@ async function openPage(node, cookie, where) {
   const join = { url: node.url + where, params: { _csrf_token: page.csrf, tz: 0, say: true }, session: page.session };
   const { status } = (await socket.ask('4', '4', topic, 'phx_join', join, { ms: 120_000 }))[4];
   if (status !== 'ok') throw new Error(`${where} was not joined`);
+  // Without this its person would be away, and coming and going would change no dot.
+  await socket.ask('1', '1', 'say', 'phx_join', { session: page.session }, { ms: 120_000 });
+  await socket.ask('1', '2', 'say', 'look', { active: true }, { ms: 120_000 });
   socket.frames.length = 0;
   return socket;
 }
