@@ -126,10 +126,10 @@ sending('a photo whose location cannot be removed waits for its sender\'s yes', 
   for (const [name, start] of [['a.heic', '\0\0\0\x18ftypheic\0\0\0\0mif1heic'], ['b.dng', 'II*\0']]) {
     await kari.drop(sample(name, start + place));
     await kari.chosen.getByText('May contain your location.').waitFor();
-    const uploads = kari.tab.named('upload').length;
+    const uploads = kari.uploadsBegun;
     await kari.enter();
     await kari.button('Send anyway').waitFor();
-    assert.equal(kari.tab.named('upload').length, uploads);
+    assert.equal(kari.uploadsBegun, uploads);
     await kari.arrives(() => kari.button('Send anyway').click());
   }
 });

@@ -154,8 +154,12 @@ describe('a page that has moved', () => {
     });
 
     test(`pauses and signs out from the menu at ${host} host`, limit, async () => {
-      const tab = await move(await visit('/lobby'), target()),
-        twin = await twinOf(tab);
+      const tab = await visit('/lobby');
+      const atOldOrigin = await tab.context.newPage();
+      await atOldOrigin.goto(new URL('/robots.txt', tab.page.url()).href);
+      const twin = await twinOf(await move(tab, target()));
+      const hasDraft = page =>
+        page.evaluate(() => JSON.stringify(localStorage).includes('private draft'));
       await tab.page.click('.foot .me');
       await press(tab, 'Pause notifications');
       await press(tab, 'Pause');
@@ -163,13 +167,14 @@ describe('a page that has moved', () => {
       assert.match(await me(), /paused_until/);
       await must(far, 'DELETE /api/me/pause', kari);
       await tab.page.fill('#compose', 'a private draft');
+      await until('the draft is stored', () => hasDraft(atOldOrigin));
       await tab.page.evaluate(() => (window.confirm = () => true));
       await tab.page.click('.foot .me');
       await press(tab, 'Sign out');
       await tab.page.locator('#sign-in-form').waitFor();
       await cluster.level();
       assert.equal((await twin.open('/')).path, '/-/sign-in');
-      assert.doesNotMatch(JSON.stringify(await tab.context.storageState()), /private draft/);
+      for (const page of [atOldOrigin, tab.page]) assert.equal(await hasDraft(page), false);
     });
 
     test(`saves a picture at ${host} host`, limit, async () => {

@@ -57,7 +57,7 @@ test('two clicks star or mute a room, and the keyboard leaves it', limit, async 
   await kari.accessible();
   await page.getByRole('button', { name: 'Star', pressed: true }).first().press('Enter');
   await page.locator('.side h2:text("Starred")').waitFor({ state: 'detached' });
-  for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+  for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
   await page.waitForURL(`${node.url}/`);
   assert.deepEqual(await membersOf('tea'), []);
   await kari.assertSamePage();
@@ -95,7 +95,7 @@ test('leaving a private room asks first, and a conversation is hidden instead', 
   }
   await ola.page.locator(`.side [href="/${room}"]`).waitFor({ state: 'detached' });
   await ola.page.click(`.side [href="/${direct}"]`);
-  await shows(ola, '#member-count', 'Members: 2');
+  await shows(ola, '.head h1', 'kari');
   await ola.page.click('.head h1 button');
   await press(ola, 'Hide until a new message');
   await ola.page.locator(`.side [href="/${direct}"]`).waitFor({ state: 'detached' });

@@ -402,7 +402,7 @@ describe('a cluster answers as described', () => {
     t.after(() => team.down());
     const [kari, ola] = (await Promise.all(['kari', 'ola'].map(login => addPerson(team, login)))).map(token => async (name, status, more) =>
       JSON.parse((await api.ask(one, name, status, { headers: { authorization: `Bearer ${token}` }, ...more })).text));
-    await operate(team, 'POST /api/bots', { name: 'alerts' });
+    const bot = await operate(team, 'POST /api/bots', { name: 'alerts' });
     const params = await kari('POST /api/rooms', 201, { body: { name: 'Plans', private: true, members: ['alerts'] } });
     for (const [status, body] of [[404, { name: 'x', members: ['nobody'] }], [409, { name: 'lobby' }], [422, { name: '' }]])
       await kari('POST /api/rooms', status, { body });
@@ -420,6 +420,9 @@ describe('a cluster answers as described', () => {
     await ola(`DELETE ${member}`, 409, { params: await kari('POST /api/direct', 200, { body: { with: ['ola'] } }) });
     for (const [status, logins] of [[404, ['nobody']], [422, ['alerts', 'ola']]]) await kari('POST /api/direct', status, { body: { with: logins } });
     assert.equal((await ola('GET /api/rooms', 200)).total, 3);
+    const news = await kari('POST /api/rooms', 201, { body: { name: 'news' } });
+    await kari('PATCH /api/rooms/{room}', 200, { params: news, body: { announcement: true } });
+    await api.ask(one, 'POST /api/hooks/{room}/{token}', 403, { params: { room: 'public:news', token: bot.token }, body: { text: 'x' } });
 
     const operator = (name, status, body) => api.ask(one, name, status, { headers: { authorization: `Bearer ${team.token()}` }, body,
       params: { room: 'lobby', sender: 'kari' } });

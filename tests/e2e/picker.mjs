@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
+import { openPage } from '../lib/subscribers.mjs';
 import { addPerson, ask, Guest, must, operate, password, signIn, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
@@ -69,7 +70,9 @@ test('without JavaScript, a whole name chooses its person, and nobody if it is i
 });
 
 test('four clicks add a person by name, and the list shows who is online', limit, async () => {
-  const room = await create('Clicks', 'lee'), online = await (await new Guest(node).signIn('slee')).view();
+  const room = await create('Clicks', 'lee');
+  const online = await openPage(await new Guest(node).signIn('slee'), '/lobby');
+  await online.look({ active: true });
   await open(`/${room}`);
   const loaded = () => tab.page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.includes('rare_picker')));
   assert.equal(await loaded(), false);

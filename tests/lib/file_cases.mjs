@@ -84,7 +84,7 @@ export const cases = {
     await kari.page.evaluate(() => addEventListener('drop', () => document.querySelector('#send').click()));
     await kari.drop(heic);
     await kari.waiting.getByText(/IMG_1.HEIC: .*May contain your location/).waitFor();
-    assert.equal(kari.tab.named('upload').length, 0);
+    assert.equal(kari.uploadsBegun, 0);
     const { files: [file], line } = await kari.arrives(() => kari.button('Send anyway').click());
     assert.match(await line.locator('a[download]').innerText(), /IMG_1.HEIC\s+40 bytes/);
     assert.equal(await line.locator('.files :is(img, video)').count(), 0);
@@ -179,7 +179,7 @@ export const cases = {
     const { text, files } = await kari.arrives(() => kari.tab.open(`${kari.base}/${kari.room}`));
     assert.equal(text, 'from Friday');
     assert.deepEqual(await kari.download(files[0]), file.buffer);
-    assert.equal(kari.tab.named('upload').length, 2);
+    assert.equal(kari.uploadsBegun, 2);
   },
 
   async 'case 11: scripts in HTML and SVG never run'(kari) {

@@ -75,6 +75,9 @@ export class Sender {
     this.lines = tab.page.locator('#messages > li');
   }
 
+  /* A request without a name only checks a size. */
+  get uploadsBegun() { return this.tab.named('upload').filter(frame => frame[4].name).length; }
+
   button(name) { return this.waiting.getByRole('button', { name }); }
 
   async choose(...files) {
