@@ -92,8 +92,10 @@ static void a_page_gets_one_notice_for_each_followed_room(void **state)
     add_room("the bar", 8, "Ola");
     add_room("garden", 9, "Ola");
     assert_string_equal(
-        told(), "{\"number\":8,\"room\":\"/the%20bar\",\"sender\":\"Ola\",\"text\":\"\\\"tea\\\"\"}"
-                "{\"number\":7,\"room\":\"/ops\",\"sender\":\"Maja\",\"text\":\"\\\"tea\\\"\"}");
+        told(), "{\"number\":8,\"room\":\"/the%20bar\",\"sender\":\"Ola\",\"text\":\"\\\"tea\\\"\","
+                "\"ordinary\":true}"
+                "{\"number\":7,\"room\":\"/ops\",\"sender\":\"Maja\",\"text\":\"\\\"tea\\\"\","
+                "\"ordinary\":true}");
     assert_string_equal(told(), "");
     add_room("ops", 10, "Maja");
     assert_non_null(strstr(told(), "\"number\":10"));
