@@ -342,7 +342,7 @@ static const struct {
              {50, EVENT_MESSAGE_SENT, reply},         {20, EVENT_MESSAGE_EDITED, change_own},
              {12, EVENT_MESSAGE_REMOVED, change_own}, {2, EVENT_REACTION_CHANGED, react},
              {20, EVENT_THREAD_FOLLOWED, follow},     {30, EVENT_LATER_SET, save},
-             {12, EVENT_LATER_SET, snooze_or_finish},  {36, EVENT_LATER_DUE, remind},
+             {12, EVENT_LATER_SET, snooze_or_finish}, {36, EVENT_LATER_DUE, remind},
              {3, EVENT_MESSAGES_EXPIRED, expire},     {1, EVENT_ROOM_DELETED, delete_room},
              {10, EVENT_ROOM_CREATED, create},        {14, EVENT_MEMBERS_ADDED, name_member},
              {10, EVENT_MEMBER_REMOVED, name_member}, {8, EVENT_ROOM_MARKED, mark},
