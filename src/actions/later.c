@@ -17,7 +17,7 @@ static void add_step(struct task *task, struct slice body)
     struct event_reader *reader = task->tables.reader;
     struct feed feed = {
         .accounts = task->tables.accounts, .limit = 1, .on_event = take_room, .owner = task};
-    uint64_t number;
+    uint64_t number = 0;
     int rv = 0;
     if (slice_to_u64(task_field(task, "message"), &number) && number != 0) {
         feed.next = number;

@@ -452,6 +452,7 @@ bool accounts_has_other_named(const struct accounts *accounts, const struct name
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         if (accounts->entries[i].stem != ends[1].folded) continue;
         const struct account *other = accounts_at(accounts, i);
+        assert(other != NULL);
         if (other->name_number < number && name_begins(other, &ends[count - 1]))
             return !name_begins(person, &ends[count - 1]);
     }

@@ -133,11 +133,12 @@ static void fill_notifications(struct form_page *page, struct settings_page *vie
     const struct task *task = page->task;
     bool has_failed =
         task != NULL && task->action == &action_set_notifications && task->outcome.status != 0;
-    for (unsigned day = 0; day < WEEK_DAYS; day++)
+    for (unsigned day = 0; day < WEEK_DAYS; day++) {
+        bool is_ticked = has_failed ? params_flag(&task->params, day_names[day])
+                                    : (account->quiet_days & 1u << day) != 0;
         view->days[view->days_count++] =
-            (struct settings_day){day_names[day], labels[day],
-                                  has_failed ? params_flag(&task->params, day_names[day])
-                                             : (account->quiet_days & 1u << day) != 0};
+            (struct settings_day){day_names[day], labels[day], is_ticked};
+    }
     view->has_push = config_has_push(page->ctx->thread->config);
     view->time_zone = slice_from(choices->zone);
     view->hides_text = choices->hides_text;
