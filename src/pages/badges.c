@@ -12,9 +12,11 @@ struct style_page {
 static void render_badges(struct render *r, const void *page, const void *shared)
 {
     const struct room_shared *room = shared;
-    struct style_page view;
-    visitor_fill(&view.v, page, &room->sidebar, slice_of(""));
-    view.v.page_rules_count = RENDER_UNCHANGED;
+    const struct visitor *visitor = page;
+    struct style_page view = {.v = {.style_nonce = slice_from(visitor->style_nonce),
+                                    .own_rules_count = RENDER_UNCHANGED,
+                                    .page_rules_count = RENDER_UNCHANGED}};
+    my_rooms_make(&view.v.mine, visitor->listing, visitor->live, &room->sidebar, visitor->watched);
     style_render(r, &view, NULL);
     visitor_view_close(&view.v);
 }

@@ -96,7 +96,8 @@ static void fill_style(struct visitor_view *view, const struct visitor *visitor,
     add_group_rule(&own, visitor->live);
     view->style_nonce = slice_from(get != NULL && get->style_nonce != NULL ? get->style_nonce
                                                                            : visitor->style_nonce);
-    view->own_rules.text = arena_keep(&view->mine.arena, buf_slice(&own));
+    view->own_rules[0].text = arena_keep(&view->mine.arena, buf_slice(&own));
+    view->own_rules_count = 1;
     view->page_rules[0].text = arena_keep(&view->mine.arena, css);
     view->page_rules_count = css.len > 0;
 }

@@ -51,8 +51,8 @@ struct visitor_view {
     struct my_rooms mine;
     struct own_menu menu;
     struct slice style_nonce;
-    struct html own_rules, page_rules[1]; /* of the style; mine.rules come between them */
-    size_t page_rules_count;              /* 0 or 1; a list, so that it can be RENDER_UNCHANGED */
+    struct html own_rules[1], page_rules[1];  /* of the style, after mine.rules */
+    size_t own_rules_count, page_rules_count; /* lists, so that they can be RENDER_UNCHANGED */
 };
 
 /* The sidebar of a page whose shared model begins with one, as struct side_shared does. */
