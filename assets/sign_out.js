@@ -1,4 +1,4 @@
-// What a browser forgets when somebody signs out.
+// Clears a person's data in this browser when they sign out.
 
 const LEAVE_MS = 2000; // the longest wait for the push service
 

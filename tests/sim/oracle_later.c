@@ -1,4 +1,4 @@
-/* What the oracle knows of Later. It goes through all events that may matter for each question. */
+/* The oracle's model of Later. Each query goes through all events that may affect it. */
 #include <stdlib.h>
 
 #include "oracle.h"
