@@ -150,7 +150,7 @@ static bool plan_invited(struct task *task, struct sender_id wanted, bool may_ad
     }
     if (invitation->uses_left == 0) return task_reject(task, CHAT_LINK_USED);
     if (may_adopt && task_field(task, "keep").len > 0 &&
-        visitor_may_be_adopted(accounts, &task->guest))
+        visitor_may_be_adopted(accounts, &task->browser))
         wanted = task->visitor;
     if (accounts_find(accounts, &wanted) != NULL) crypto_random(&wanted, sizeof wanted);
     act_as(task, &wanted);
@@ -415,26 +415,26 @@ static void plan_let_in(struct task *task)
 }
 
 const struct action action_sign_in = {
-    .access = ACTION_GUEST,
+    .access = ACTION_ANYBODY,
     .fields = FIELDS({.name = "login"}, {.name = "password"}, {.name = "code"}),
     .needs_accounts = true,
     .has_password = true,
     .plan = plan_sign_in};
-const struct action action_join = {.access = ACTION_GUEST,
+const struct action action_join = {.access = ACTION_ANYBODY,
                                    .fields =
                                        FIELDS({.name = "link"}, {.name = "login"}, {.name = "name"},
                                               {.name = "new_password"}, {.name = "keep"}),
                                    .has_password = true,
                                    .plan = plan_join};
 const struct action action_reset = {
-    .access = ACTION_GUEST,
+    .access = ACTION_ANYBODY,
     .fields = FIELDS({.name = "link"}, {.name = "new_password"}, {.name = "code"}),
     .has_password = true,
     .plan = plan_reset};
 const struct action action_let_in = {
-    .access = ACTION_GUEST,
+    .access = ACTION_ANYBODY,
     .fields = FIELDS({.name = "link"}, {.name = "keep"}, {.name = "new"}),
     .plan = plan_let_in};
-const struct action action_check_reset_link = {.access = ACTION_GUEST,
+const struct action action_check_reset_link = {.access = ACTION_ANYBODY,
                                                .fields = FIELDS({.name = "link"}, {.name = "code"}),
                                                .plan = plan_check_reset_link};

@@ -32,7 +32,7 @@ struct task;
 struct token_keys;
 struct zones;
 
-enum action_access { ACTION_GUEST, ACTION_PERSON, ACTION_PERSON_OR_BOT, ACTION_ADMIN };
+enum action_access { ACTION_ANYBODY, ACTION_PERSON, ACTION_PERSON_OR_BOT, ACTION_ADMIN };
 
 /* Makes a table of fields, with its end. */
 #define FIELDS(...) ((const struct field[]){__VA_ARGS__, {0}})
@@ -100,7 +100,7 @@ struct task {
     uint64_t session;            /* number of the actor's session or token; 0 = none */
     char client[CLIENT_MAX + 1]; /* "Firefox on Linux", for a new session */
     struct sender_id visitor;    /* the browser's own id */
-    struct principal guest;      /* who the browser is without an account */
+    struct principal browser;    /* who the browser is without an account */
     struct outsider outsider;
     bool is_from_page; /* a person has posted a form; false for the API */
 

@@ -74,7 +74,7 @@ struct task *acting_new(const struct request_context *ctx, const struct http_req
     if (ctx->room != NULL) task->room = arena_keep(&task->texts, room_access_name(ctx->room));
     task->session = ctx->caller.credential.number;
     task->visitor = ctx->caller.cookie.visitor;
-    task->guest = ctx->caller.cookie.session.principal;
+    task->browser = ctx->caller.cookie.session.principal;
     name_client(task->client, http_header_get(request, "User-Agent"));
     return task;
 }

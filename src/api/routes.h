@@ -20,7 +20,7 @@
 #define WEB_ROUTE_TABLE(X)                                                                        \
     X(ROUTE_HOME, "/", ROUTE_READS, FOR_BROWSERS, handle_page)                                    \
     X(ROUTE_CLUSTER, "/cluster", ROUTE_READS, FOR_BROWSERS, handle_page)                          \
-    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_GUESTS, handle_form)                           \
+    X(ROUTE_SESSION, "/session", ROUTE_WRITES, FOR_SIGN_IN, handle_form)                          \
     X(ROUTE_ROOMS, "/rooms", ROUTE_READS, FOR_BROWSERS, handle_page)                              \
     X(ROUTE_OPEN_ROOM, "/rooms", ROUTE_WRITES, FOR_BROWSERS, handle_form)                         \
     X(ROUTE_ASSETS, "/assets/:name", ROUTE_READS, FOR_ALL, handle_asset)                          \
@@ -87,11 +87,11 @@
     X(ROUTE_ANY_FILE, "/api/cluster/files/:number/:place", ROUTE_READS, FOR_ADMINS, handle_file)  \
     X(ROUTE_FINISH_UPGRADE, "/api/cluster/finish-upgrade", ROUTE_WRITES, FOR_ADMINS,              \
       handle_change)                                                                              \
-    X(ROUTE_SIGN_IN_PAGE, "/-/sign-in", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)   \
-    X(ROUTE_JOIN, "/-/join/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)       \
-    X(ROUTE_RESET, "/-/reset/:token", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_sign_in)     \
-    X(ROUTE_OIDC, "/-/oidc", ROUTE_READS, FOR_GUESTS, handle_oidc)                                \
-    X(ROUTE_SECURITY, "/-/security", ROUTE_READS | ROUTE_WRITES, FOR_GUESTS, handle_security)     \
+    X(ROUTE_SIGN_IN_PAGE, "/-/sign-in", ROUTE_READS | ROUTE_WRITES, FOR_SIGN_IN, handle_sign_in)  \
+    X(ROUTE_JOIN, "/-/join/:token", ROUTE_READS | ROUTE_WRITES, FOR_SIGN_IN, handle_sign_in)      \
+    X(ROUTE_RESET, "/-/reset/:token", ROUTE_READS | ROUTE_WRITES, FOR_SIGN_IN, handle_sign_in)    \
+    X(ROUTE_OIDC, "/-/oidc", ROUTE_READS, FOR_SIGN_IN, handle_oidc)                               \
+    X(ROUTE_SECURITY, "/-/security", ROUTE_READS | ROUTE_WRITES, FOR_SIGN_IN, handle_security)    \
     X(ROUTE_SETTINGS, "/-/settings", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_settings)   \
     X(ROUTE_ADMIN, "/-/admin", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_admin)            \
     X(ROUTE_BROWSE, "/-/rooms", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_browse)          \

@@ -247,7 +247,7 @@ static bool find_visitor(const struct auth *auth, const struct auth_request *req
     if (cookie->session.number != 0) cookie_renew(cookie, clock_wall_ms() / 1000);
     enum login login = login_read(&cookie->session, auth->config, request->conn, request->http);
     caller->principal = cookie->session.principal;
-    caller->needs_open_cluster = request->access != FOR_GUESTS;
+    caller->needs_open_cluster = request->access != FOR_SIGN_IN;
     if (login == LOGIN_NONE) return true;
     cookie->needs_cookie = false;
     if (login == LOGIN_INVALID) {
@@ -297,7 +297,7 @@ static bool find_browser(const struct auth *auth, const struct auth_request *req
     if (!accounts_enabled(request->directory.accounts))
         return find_visitor(auth, request, caller, error);
     error->problem = AUTH_SIGNED_OUT;
-    return request->access == FOR_GUESTS;
+    return request->access == FOR_SIGN_IN;
 }
 
 static bool find_api_client(const struct auth *auth, const struct auth_request *request,
@@ -357,7 +357,7 @@ bool authenticate(const struct auth *auth, const struct auth_request *request,
     switch (request->access) {
     case FOR_ALL: break;
     case FOR_BROWSERS:
-    case FOR_GUESTS: return find_browser(auth, request, caller, error);
+    case FOR_SIGN_IN: return find_browser(auth, request, caller, error);
     case FOR_API:
     case FOR_SCRIPTS: return find_api_client(auth, request, caller, error);
     case FOR_FILES: return find_file_reader(auth, request, caller, error);

@@ -31,7 +31,7 @@ struct overview;
 enum route_access {
     FOR_ALL, /* the response is the same for everybody */
     FOR_BROWSERS,
-    FOR_GUESTS, /* browsers that need not be signed in */
+    FOR_SIGN_IN, /* browsers that need not be signed in */
     FOR_API,
     FOR_SCRIPTS,  /* as FOR_API, or a cookie with an Origin, which the route must check */
     FOR_FILES,    /* as FOR_API, or a reader's token in the URL (chat/file_tokens.h) */
@@ -68,7 +68,7 @@ struct auth_request {
 
 struct caller {
     struct principal principal;
-    struct cookie cookie;  /* only FOR_BROWSERS and FOR_GUESTS */
+    struct cookie cookie;  /* only FOR_BROWSERS and FOR_SIGN_IN */
     bool is_trusted;       /* may read internal details */
     bool has_token;        /* the request came with a valid token */
     bool has_reader_token; /* only FOR_FILES */

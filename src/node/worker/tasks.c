@@ -217,7 +217,7 @@ static bool check_code(struct run *run)
 {
     struct task *task = run->task;
     struct slice address = address_of(run);
-    int status = task->action->access == ACTION_GUEST ? 401 : 403;
+    int status = task->action->access == ACTION_ANYBODY ? 401 : 403;
     if (task_field(task, "code").len == 0)
         return task_fail(task, status, "needs_code", "code",
                          "This account also needs the code from its authenticator app.");
@@ -264,7 +264,7 @@ static void on_passwords(void *owner)
         const struct account *account = accounts_find(run->thread->accounts, &task->account);
         log_warn("wrong password", "address=%.*s login=%s", (int)address.len, address.at,
                  account == NULL ? "-" : account->login);
-        if (task->action->access == ACTION_GUEST)
+        if (task->action->access == ACTION_ANYBODY)
             task_fail(task, 401, "wrong_password", "password",
                       "The login or the password is wrong.");
         else
@@ -337,7 +337,7 @@ static void count(void *owner)
 static bool has_access(const struct run *run)
 {
     struct task *task = run->task;
-    return task->action->access == ACTION_GUEST || run->client.caller == NULL ||
+    return task->action->access == ACTION_ANYBODY || run->client.caller == NULL ||
            !auth_is_revoked(run->client.caller, &task->tables.directory) ||
            task_reject(task, CHAT_SIGNED_OUT);
 }
