@@ -80,7 +80,7 @@ enum {
  * from before data format 4 ends instead. */
 #define SESSION_EXTERNAL_MS DAY_IN_MS
 
-enum role { ROLE_MEMBER, ROLE_ADMIN, ROLE_BOT, ROLE_OPERATOR, ROLES };
+enum role { ROLE_MEMBER, ROLE_ADMIN, ROLE_BOT, ROLE_OPERATOR, ROLE_GUEST, ROLES };
 extern const char *const role_names[ROLES];
 /* Reads a person's role. */
 bool role_read(enum role *role, struct slice name);
@@ -180,9 +180,19 @@ static inline const struct account *account_of(const struct shared *bytes)
     return bytes == NULL ? NULL : (const struct account *)(const void *)bytes->bytes;
 }
 
+static inline bool role_is_of_person(enum role role)
+{
+    return role == ROLE_MEMBER || role == ROLE_ADMIN || role == ROLE_GUEST;
+}
+
 static inline bool account_is_person(const struct account *account)
 {
-    return account != NULL && account->role <= ROLE_ADMIN;
+    return account != NULL && role_is_of_person(account->role);
+}
+
+static inline bool account_is_guest(const struct account *account)
+{
+    return account != NULL && account->role == ROLE_GUEST;
 }
 
 static inline bool account_is_bot(const struct account *account)

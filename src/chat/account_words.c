@@ -2,7 +2,7 @@
 #include "base/text.h"
 #include "chat/account.h"
 
-const char *const role_names[ROLES] = {"member", "admin", "bot", "operator"};
+const char *const role_names[ROLES] = {"member", "admin", "bot", "operator", "guest"};
 const char *const way_names[WAYS] = {"password", "provider", "proxy"};
 const char *const rule_names[SIGN_IN_RULES] = {"any", "second-factor", "provider"};
 

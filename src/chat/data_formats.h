@@ -37,6 +37,8 @@ enum {
     FORMAT_SET_BACK = 5,     /* an event can set the time back after a wrong date */
     FORMAT_GROUPS = 5,       /* a text can mention the members of a room */
     FORMAT_CALLS = 5,        /* the shared setting ui.call_url */
+    FORMAT_GUESTS = 5,       /* an older node would show a guest every public room */
+    FORMAT_LIMITS = 5,       /* the shared settings chat.create_rooms and chat.mention_all */
 
     DATA_FORMAT_NEWEST = 5
 };
