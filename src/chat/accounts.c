@@ -23,6 +23,7 @@ struct entry {           /* has what searches compare, so that they need not rea
 struct room_size {
     struct room_id room; /* first, for id_compare */
     uint32_t members;    /* above 0 */
+    uint32_t guests;     /* among the members */
 };
 
 struct accounts {
@@ -147,6 +148,7 @@ static void count_rooms(struct accounts *table, const struct account *account, b
             *size = (struct room_size){.room = membership->room};
         }
         size->members = is_in ? size->members + 1 : size->members - 1;
+        if (account_is_guest(account)) size->guests = is_in ? size->guests + 1 : size->guests - 1;
         if (size->members == 0)
             memmove(size, size + 1, (--table->rooms_count - place) * sizeof *size);
     }
@@ -284,6 +286,12 @@ size_t accounts_count_members(const struct accounts *accounts, const struct room
     size_t place;
     return accounts != NULL && find_size(accounts, room, &place) ? accounts->rooms[place].members
                                                                  : 0;
+}
+
+size_t accounts_count_guests(const struct accounts *accounts, const struct room_id *room)
+{
+    size_t at;
+    return accounts != NULL && find_size(accounts, room, &at) ? accounts->rooms[at].guests : 0;
 }
 
 bool accounts_changed(struct id_list *ids, const struct accounts *before,

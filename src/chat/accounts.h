@@ -28,6 +28,8 @@ const struct account *accounts_at(const struct accounts *accounts, size_t place)
 size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
 /* Counts the active people and bots in a room. It is 0 for a direct conversation. */
 size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room);
+/* Counts the guests among them. */
+size_t accounts_count_guests(const struct accounts *accounts, const struct room_id *room);
 
 /* The cluster's private key for Web Push, or NULL if it has none yet. */
 const uint8_t *accounts_push_key(const struct accounts *accounts);
