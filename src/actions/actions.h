@@ -66,8 +66,8 @@ bool plan_take_names(struct task *task);
 bool plan_take_name(struct task *task, struct slice typed);
 /* Plans to set those two names, and calls plan_default_rooms. */
 void plan_add_names(struct task *task);
-/* Plans that task->account joins the rooms for newcomers. */
-void plan_default_rooms(struct task *task);
+/* Plans that task->account joins or leaves the rooms for newcomers. */
+void plan_default_rooms(struct task *task, enum event_kind kind);
 /* A form that changes how a person signs in offers to end the token that they made before. */
 #define END_TOKEN_FIELD "end_token", .type = FIELD_FLAG, .is_form_only = true
 void plan_end_token_if_asked(struct task *task);

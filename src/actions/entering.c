@@ -154,7 +154,9 @@ static bool plan_invited(struct task *task, struct sender_id wanted, bool may_ad
         wanted = task->visitor;
     if (accounts_find(accounts, &wanted) != NULL) crypto_random(&wanted, sizeof wanted);
     act_as(task, &wanted);
-    task_add(task, EVENT_ACCOUNT_CREATED)->body = (struct account_body){
+    enum event_kind kind =
+        invitation->role == ROLE_GUEST ? EVENT_GUEST_CREATED : EVENT_ACCOUNT_CREATED;
+    task_add(task, kind)->body = (struct account_body){
         .role = invitation->role, .inviter = inviter->id, .number = invitation->number};
     return true;
 }
@@ -163,7 +165,8 @@ void plan_add_names(struct task *task)
 {
     task_add(task, EVENT_LOGIN_SET)->body.text = slice_from(task->login);
     if (task->name[0] != '\0') task_add(task, EVENT_NAME_SET)->body.text = slice_from(task->name);
-    plan_default_rooms(task);
+    /* If a guest goes on with an unfinished account, the chat rejects these steps. */
+    if (task->steps[0].kind != EVENT_GUEST_CREATED) plan_default_rooms(task, EVENT_MEMBERS_ADDED);
 }
 
 /* ---- with a password ---- */

@@ -30,7 +30,8 @@ static enum role role_of(const struct task *task)
 static struct credential *add_invitation(struct task *task, enum role role, uint64_t uses,
                                          uint64_t seconds)
 {
-    struct credential *invitation = task_add_credential(task, EVENT_INVITATION_MADE);
+    struct credential *invitation =
+        task_add_credential(task, role == ROLE_GUEST ? EVENT_GUEST_INVITED : EVENT_INVITATION_MADE);
     invitation->role = role;
     invitation->uses_left = (uint32_t)uses;
     invitation->ends_ms = in_seconds(task, seconds);
@@ -151,7 +152,9 @@ static void plan_add(struct task *task)
 {
     crypto_random(&task->account, sizeof task->account);
     if (!plan_take_names(task)) return;
-    task_add(task, EVENT_ACCOUNT_CREATED)->body.role = role_of(task);
+    enum role role = role_of(task);
+    task_add(task, role == ROLE_GUEST ? EVENT_GUEST_CREATED : EVENT_ACCOUNT_CREATED)->body.role =
+        role;
     plan_add_names(task);
     (void)task_add_password(task, "password");
 }
@@ -167,11 +170,30 @@ static const struct account *take_person(struct task *task)
     return account;
 }
 
+/* The person leaves the default rooms first, so a task that breaks off leaves no guest in them.
+ * They may join one until the role is set, so the removals are repeated after it. */
+static void plan_make_guest(struct task *task, const struct account *account)
+{
+    if (task->tables.format < FORMAT_GUESTS) {
+        task_reject(task, CHAT_NOT_YET);
+    } else if (accounts_is_last_admin(task->tables.accounts, account)) {
+        task_reject(task, CHAT_LAST_ADMIN);
+    } else {
+        plan_default_rooms(task, EVENT_MEMBER_REMOVED);
+        task_add(task, EVENT_GUEST_ROLE_SET)->body.role = ROLE_GUEST;
+        plan_default_rooms(task, EVENT_MEMBER_REMOVED);
+    }
+}
+
 static void plan_set_role(struct task *task)
 {
     const struct account *account = take_person(task);
-    if (account != NULL && role_of(task) != account->role)
+    if (account == NULL || role_of(task) == account->role) return;
+    if (role_of(task) == ROLE_GUEST)
+        plan_make_guest(task, account);
+    else
         task_add(task, EVENT_ROLE_SET)->body.role = role_of(task);
+    if (account_is_guest(account)) plan_default_rooms(task, EVENT_MEMBERS_ADDED);
 }
 
 static void plan_deactivate(struct task *task)
@@ -275,7 +297,8 @@ static void plan_remove_bot(struct task *task)
     if (take_bot(task)) task_add(task, EVENT_ACCOUNT_DEACTIVATED);
 }
 
-#define ROLE_FIELD "role", .type = FIELD_CHOICE, .choices = "member admin", .code = "invalid_role"
+#define ROLE_FIELD \
+    "role", .type = FIELD_CHOICE, .choices = "member admin guest", .code = "invalid_role"
 #define COUNT_FIELD(name, max) \
     name, .type = FIELD_NUMBER, .least = 1, .most = (max), .code = "invalid_number"
 

@@ -183,14 +183,16 @@ static void add_members(struct task *task, const struct id_list *people)
         add_people(task, EVENT_MEMBERS_ADDED, task->room, &bots)->is_by_operator = true;
 }
 
-void plan_default_rooms(struct task *task)
+void plan_default_rooms(struct task *task, enum event_kind kind)
 {
     struct id_list person = {.count = 1, .ids = {task->account}};
     const struct room_card *card;
     size_t count = 0;
     for (size_t place = 0; (card = catalog_next(task->tables.catalog, &place)) != NULL;) {
-        if (card->state.is_default && count++ < DEFAULT_ROOMS_MAX)
-            add_people(task, EVENT_MEMBERS_ADDED, card->key, &person)->is_optional = true;
+        if (!card->state.is_default || count++ >= DEFAULT_ROOMS_MAX) continue;
+        struct task_step *step = add_people(task, kind, card->key, &person);
+        step->is_optional = kind == EVENT_MEMBERS_ADDED;
+        step->may_be_done = kind == EVENT_MEMBER_REMOVED;
     }
 }
 

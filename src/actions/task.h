@@ -25,7 +25,7 @@
 #include "chat/room_rules.h"
 #include "store/sweep.h"
 
-enum { TASK_STEPS_MAX = 6 + DEFAULT_ROOMS_MAX };
+enum { TASK_STEPS_MAX = 1 + 2 * DEFAULT_ROOMS_MAX };
 
 struct config;
 struct task;

@@ -85,6 +85,7 @@ static const unsigned ended_by[EVENT_KINDS] = {
     [EVENT_FACTOR_SET] = SESSIONS, /* so every session after a password has had a code */
     [EVENT_RESET_LINK_MADE] = TOKEN | SESSIONS | RESET_LINK,
     [EVENT_PROVIDER_REFUSED] = TOKEN | SESSIONS | INVITATIONS,
+    [EVENT_GUEST_ROLE_SET] = INVITATIONS,
     [EVENT_ACCOUNT_DEACTIVATED] = EVERYTHING,
     [EVENT_ACCOUNT_ERASED] = EVERYTHING,
 };
@@ -144,7 +145,8 @@ static void change_credential(struct credential *credential, const struct event 
     if (credential->number != body->number) return;
     if (event->kind == EVENT_PUSH_SUBSCRIBED) credential->subscription = event->number;
     if (event->kind == EVENT_SESSION_RENEWED) credential->ends_ms = event->at_ms + SESSION_MS;
-    if (event->kind == EVENT_ACCOUNT_CREATED && credential->uses_left > 0) credential->uses_left--;
+    if (general_kind(event->kind) == EVENT_ACCOUNT_CREATED && credential->uses_left > 0)
+        credential->uses_left--;
 }
 
 /* Copies the credentials that outlive the event. */
@@ -158,7 +160,8 @@ static void keep_credentials(struct account *after, const struct account *before
     if (event->kind == EVENT_SESSION_BEGAN && account_is_unclaimed(before)) ended = RESET_LINK;
     if (event->kind == EVENT_SESSION_BEGAN)
         number = session_to_evict(before, body->credential.client, event->at_ms);
-    if (event->kind == EVENT_INVITATION_MADE) number = invitation_to_evict(before, event->at_ms);
+    if (general_kind(event->kind) == EVENT_INVITATION_MADE)
+        number = invitation_to_evict(before, event->at_ms);
     bool keeps_expired = event->version >= FORMAT_KEPT_CREDENTIALS;
     if (keeps_expired && number == 0 && is_credential_kind(event->kind))
         number = expired_to_evict(before, event, event_kinds[event->kind].body->makes);
@@ -284,9 +287,10 @@ static void set_proof(struct account *account, const struct event *event,
 static void change(struct account *account, const struct event *event,
                    const struct account_body *body, struct account_erasures *erasures)
 {
-    switch ((int)event->kind) {
+    switch ((int)general_kind(event->kind)) {
     case EVENT_ACCOUNTS_ENABLED:
     case EVENT_ACCOUNT_CREATED: create(account, event, body); break;
+    case EVENT_ROLE_SET: account->role = body->role; break;
     case EVENT_PICTURE_SET:
         replace(account, event->kind, event->files.len > 0 ? event->number : 0, erasures);
         erasures->needs_wipe = true;
@@ -373,7 +377,8 @@ void account_subjects(struct id_list *ids, const struct event *event)
     struct account_body body = body_of(event);
     ids->count = 0;
     id_list_put(ids, &event->account);
-    if (event->kind == EVENT_ACCOUNT_CREATED && body.number != 0) id_list_put(ids, &body.inviter);
+    if (general_kind(event->kind) == EVENT_ACCOUNT_CREATED && body.number != 0)
+        id_list_put(ids, &body.inviter);
 }
 
 /* An administrator can give a bot a new token, and must not get into private rooms that way. */
@@ -389,7 +394,8 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     static const struct account nobody;
     struct account_body body = body_of(event);
     bool is_subject = is_account_kind(event->kind) && sender_id_equal(id, &event->account);
-    bool creates = event->kind == EVENT_ACCOUNT_CREATED || event->kind == EVENT_ACCOUNTS_ENABLED;
+    bool creates =
+        general_kind(event->kind) == EVENT_ACCOUNT_CREATED || event->kind == EVENT_ACCOUNTS_ENABLED;
     if (before == NULL && !(creates && is_subject)) return NULL;
     if (before == NULL) before = &nobody;
     size_t count = before->memberships_count;

@@ -35,7 +35,8 @@
  *                         later import does not bring the person back
  *   contact_set           "EMAIL FULL_NAME"; either may be empty. Only the operator may see them
  *
- * Those are the released kinds. kinds.c declares the bodies of all.
+ * Those are the released kinds. kinds.c declares the bodies of all. Guests have kinds of their own:
+ * see general_kind.
  *
  * DIGEST is the SHA-256 of a token's secret, and CLUSTER the start of the cluster's id; both in
  * hex. PROOF is the number of the password, identity or reset link that the node has checked. For

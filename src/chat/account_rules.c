@@ -65,7 +65,8 @@ static enum chat_rejection judge_sender(const struct accounts *accounts,
     if (sender != NULL && !sender->is_active) return CHAT_DEACTIVATED;
     if (sender != NULL) return unless(is_named != account_is_person(sender), CHAT_SIGNED_OUT);
     if (!accounts_enabled(accounts)) return unless(is_named, CHAT_NAME_INVALID);
-    if (command->kind == EVENT_ACCOUNT_CREATED) return unless(!is_named, CHAT_FORBIDDEN);
+    if (general_kind(command->kind) == EVENT_ACCOUNT_CREATED)
+        return unless(!is_named, CHAT_FORBIDDEN);
     return unless(is_named && command_is_by_operator(command), CHAT_SIGNED_OUT);
 }
 
@@ -106,16 +107,16 @@ static enum chat_rejection judge_new_person(const struct judging *judging)
     return unless(invitation->uses_left > 0, CHAT_LINK_USED);
 }
 
-static bool is_last_admin(const struct judging *judging)
+bool accounts_is_last_admin(const struct accounts *accounts, const struct account *account)
 {
-    if (judging->account->role != ROLE_ADMIN || !judging->account->is_active) return false;
-    for (size_t i = 0; i < accounts_count(judging->accounts); i++) {
-        const struct account *other = accounts_at(judging->accounts, i);
-        if (other != judging->account && other->role == ROLE_ADMIN && other->is_active &&
+    if (account->role != ROLE_ADMIN || !account->is_active) return false;
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *other = accounts_at(accounts, i);
+        if (other != account && other->role == ROLE_ADMIN && other->is_active &&
             !account_is_unfinished(other))
             return false;
     }
-    return !account_is_unfinished(judging->account);
+    return !account_is_unfinished(account);
 }
 
 /* An administrator sets a login or a password only while adding the person. An imported account
@@ -203,11 +204,11 @@ static enum chat_rejection judge_person(const struct judging *judging)
 {
     const struct account *account = judging->account;
     const struct credential *session = find_live(judging, account, CREDENTIAL_SESSION);
-    enum event_kind kind = judging->command->kind;
+    enum event_kind kind = general_kind(judging->command->kind);
     if (kind == EVENT_ACCOUNT_ACTIVATED || kind == EVENT_CONTACT_SET) return CHAT_ACCEPTED;
     if (kind == EVENT_ROLE_SET && judging->body.role == ROLE_ADMIN) return CHAT_ACCEPTED;
     if (kind == EVENT_ROLE_SET || kind == EVENT_ACCOUNT_DEACTIVATED || kind == EVENT_ACCOUNT_ERASED)
-        return unless(!is_last_admin(judging), CHAT_LAST_ADMIN);
+        return unless(!accounts_is_last_admin(judging->accounts, account), CHAT_LAST_ADMIN);
     if (!account->is_active) return CHAT_DEACTIVATED;
     switch ((int)kind) {
     case EVENT_LOGIN_SET: return unless(is_being_added(judging), CHAT_ACCOUNT_EXISTS);
@@ -271,7 +272,7 @@ static enum chat_rejection judge_team(const struct judging *judging)
 static enum chat_rejection judge_subject(const struct judging *judging)
 {
     const struct account *account = judging->account;
-    enum event_kind kind = judging->command->kind;
+    enum event_kind kind = general_kind(judging->command->kind);
     if (kind == EVENT_ACCOUNTS_ENABLED)
         return unless(account == NULL && judging->is_own, CHAT_ACCOUNT_EXISTS);
     if (kind == EVENT_ACCOUNT_CREATED)

@@ -19,6 +19,8 @@ enum chat_rejection accounts_judge_name(const struct accounts *accounts, const s
 
 /* Is it the operator, or an active administrator? */
 bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id);
+/* Is it the only administrator who can sign in? */
+bool accounts_is_last_admin(const struct accounts *accounts, const struct account *account);
 enum sign_in_rule accounts_rule(const struct accounts *accounts);
 /* Returns CHAT_NEEDS_FACTOR or CHAT_NEEDS_PROVIDER if the account falls short of this rule, which
  * need not be in force yet. A provider or a proxy meets every rule. */

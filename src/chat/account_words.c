@@ -16,6 +16,7 @@ bool rule_read(enum sign_in_rule *rule, struct slice name)
 bool role_read(enum role *role, struct slice name)
 {
     *role = slice_is(name, role_names[ROLE_ADMIN]) ? ROLE_ADMIN : ROLE_MEMBER;
+    if (slice_is(name, role_names[ROLE_GUEST])) *role = ROLE_GUEST;
     return slice_is(name, role_names[*role]);
 }
 

@@ -260,6 +260,7 @@ static const struct body room_retention_body = {CHECKED(check_room_retention, RE
 #define CHOICE(name, words, last) \
     FIELD(BODY_CHOICE, name, uint32_t: 0), .choices = (words), .most = (last)
 #define ROLE(name)         CHOICE(name, role_names, ROLE_ADMIN)
+#define GUEST(name)        CHOICE(name, role_names, ROLE_GUEST), .least = ROLE_GUEST
 #define KEPT_NUMBER(place) .kept = MEMBER(account, place, ANY_NUMBER)
 #define KEPT_LINE(name, place) \
     LINE(name, sizeof(((struct account *)NULL)->place) - 1), \
@@ -318,6 +319,16 @@ static const struct body new_bot_body = {
            {LINE(text, BOT_NAME_MAX)}),
     .other = &invited_body};
 
+/* The twins for guests. */
+static const struct body guest_body = {FIELDS({GUEST(role)})};
+static const struct body new_guest_body = {
+    FIELDS({GUEST(role)}, {HEX(inviter.bytes)}, {EVENT(number), .least = 1}), .other = &guest_body};
+static const struct body guest_invitation_body = {
+    FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)}, {TIME(credential.ends_ms)},
+           {NUMBER(credential.uses_left, INVITATION_USES_MAX), .least = 1},
+           {GUEST(credential.role)}),
+    .makes = CREDENTIAL_INVITATION};
+
 /* Other kinds that account.c applies with code of their own. */
 static const struct body empty_body = {NO_FIELDS};
 static const struct body event_body = {FIELDS({EVENT(number)})};
@@ -347,6 +358,7 @@ static const struct body subscription_body = {
                   type " must be in the audit log");                                            \
     static_assert((audit) == LOGS_NEVER || sizeof(words) > 1, type " needs words for the log"); \
     static_assert((format) < FORMAT_PROPERTIES || (subject) != SUBJECT_ACCOUNT ||               \
+                      (name) == EVENT_GUEST_CREATED || (name) == EVENT_GUEST_ROLE_SET ||        \
                       ((flags) & (KIND_ERASABLE | KIND_OF_TEAM)) != 0,                          \
                   type " needs KIND_ERASABLE, or it would outlive its account");
 /* NOLINTNEXTLINE(misc-redundant-expression): the rows have the constants that are compared */

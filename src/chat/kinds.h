@@ -224,7 +224,14 @@ enum kind_audit {
     X(EVENT_LATER_SET, "later_set", 5, SUBJECT_MEMBERS, BY_MEMBER, later_body,                     \
       KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                 \
     X(EVENT_LATER_DUE, "later_due", 5, SUBJECT_MEMBERS, BY_OPERATOR, due_body,                     \
-      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")
+      KIND_ABOUT | KIND_BATCHED | KIND_HARMLESS | KIND_IN_ARCHIVE, LOGS_NEVER, "")                 \
+    X(EVENT_GUEST_CREATED, "guest_created", FORMAT_GUESTS, SUBJECT_ACCOUNT, BY_OWNER,              \
+      new_guest_body, 0, LOGS_ALWAYS, "added @ as a guest")                                        \
+    X(EVENT_GUEST_INVITED, "guest_invited", FORMAT_GUESTS, SUBJECT_ACCOUNT, BY_ADMIN,              \
+      guest_invitation_body, KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS,           \
+      "made an invitation for a guest")                                                            \
+    X(EVENT_GUEST_ROLE_SET, "guest_role_set", FORMAT_GUESTS, SUBJECT_ACCOUNT, BY_ADMIN,            \
+      guest_body, 0, LOGS_ALWAYS, "made @ a guest")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
@@ -246,6 +253,15 @@ extern const struct event_kind_row event_kinds[EVENT_KINDS];
 static inline bool kind_has(enum event_kind kind, enum kind_flag flag)
 {
     return (event_kinds[kind].flags & flag) != 0;
+}
+
+/* The released kinds that give a role do not accept "guest", so each has a twin that accepts only
+ * that role. Returns the released kind for a twin, and any other kind itself. */
+static inline enum event_kind general_kind(enum event_kind kind)
+{
+    if (kind == EVENT_GUEST_CREATED) return EVENT_ACCOUNT_CREATED;
+    if (kind == EVENT_GUEST_INVITED) return EVENT_INVITATION_MADE;
+    return kind == EVENT_GUEST_ROLE_SET ? EVENT_ROLE_SET : kind;
 }
 
 static inline bool is_account_kind(enum event_kind kind)

@@ -115,7 +115,10 @@
       "fewer, or write @all in the group's own room.")                                             \
     X(CHAT_DUE_INVALID, 422, "invalid_due", "That is not a valid time for a reminder.")            \
     X(CHAT_LATER_FULL, 409, "too_many_saved",                                                      \
-      "You have saved 1000 messages for later. Mark some as done first.")
+      "You have saved 1000 messages for later. Mark some as done first.")                          \
+    X(CHAT_NOT_FOR_GUESTS, 403, "forbidden", "Guests cannot do that. Ask a member of the team.")   \
+    X(CHAT_GUEST_NEEDS_MANAGER, 403, "not_manager",                                                \
+      "Only the room's creator or an administrator can add a guest.")
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

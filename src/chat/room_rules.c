@@ -23,10 +23,11 @@ static bool is_admin(const struct account *account)
 static bool is_managed_by_member(const struct accounts *accounts, const struct room_card *card,
                                  const struct sender_id *id)
 {
+    if (account_is_guest(accounts_find(accounts, id))) return false;
     if (sender_id_equal(id, &card->state.creator)) return true;
     const struct account *creator = accounts_find(accounts, &card->state.creator);
-    return room_is_private(card->key) &&
-           (account_membership(creator, &card->id) == NULL || !creator->is_active);
+    return room_is_private(card->key) && (account_membership(creator, &card->id) == NULL ||
+                                          !creator->is_active || account_is_guest(creator));
 }
 
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
@@ -43,17 +44,25 @@ bool room_lets_post(const struct accounts *accounts, const struct room_card *car
     return account != NULL && room_is_managed_by(accounts, card, account);
 }
 
+static bool adds_role(const struct accounts *accounts, const struct command *command,
+                      enum role role)
+{
+    struct id_list people;
+    if (command->kind != EVENT_MEMBERS_ADDED || !id_list_read(&people, command->text)) return false;
+    for (size_t i = 0; i < people.count; i++) {
+        const struct account *account = accounts_find(accounts, &people.ids[i]);
+        if (account != NULL && account->role == role) return true;
+    }
+    return false;
+}
+
 /* Is it a command that this room accepts only from those who may post? */
 static bool is_restricted(const struct accounts *accounts, const struct room_card *card,
                           const struct command *command)
 {
-    struct id_list people;
     if (!card->state.is_announcement) return false;
     if (command->kind == EVENT_MESSAGE_SENT) return command->thread == 0 || command->is_broadcast;
-    if (command->kind == EVENT_MEMBERS_ADDED && id_list_read(&people, command->text)) {
-        for (size_t i = 0; i < people.count; i++)
-            if (account_is_bot(accounts_find(accounts, &people.ids[i]))) return true;
-    }
+    if (adds_role(accounts, command, ROLE_BOT)) return true;
     return command->kind == EVENT_MESSAGE_PINNED || command->kind == EVENT_ROOM_DESCRIBED;
 }
 
@@ -66,7 +75,7 @@ bool room_needs_admin(const struct accounts *accounts, const struct room_card *c
                            id_list_read(&people, command->text) &&
                            !sender_id_equal(&people.ids[0], &command->sender_id);
     return (removes_another || event_kinds[command->kind].author == BY_MANAGER ||
-            is_restricted(accounts, card, command)) &&
+            is_restricted(accounts, card, command) || adds_role(accounts, command, ROLE_GUEST)) &&
            !is_managed_by_member(accounts, card, &command->sender_id);
 }
 
@@ -75,7 +84,7 @@ bool room_is_deserted(const struct accounts *accounts, const struct room_card *c
     if (!room_is_private(card->key) || card_is_direct(card)) return false;
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         const struct account *account = accounts_at(accounts, i);
-        if (account_is_person(account) && account->is_active &&
+        if (account_is_person(account) && !account_is_guest(account) && account->is_active &&
             account_membership(account, &card->id) != NULL)
             return false;
     }
@@ -223,11 +232,13 @@ static enum chat_rejection judge_management(const struct judging *judging)
     if (kind == EVENT_ROOM_DEFAULT_SET) return judge_default(judging);
     bool has_people = event_kinds[kind].subject == SUBJECT_MEMBERS &&
                       id_list_read(&people, judging->command->text);
+    bool is_manager = room_is_managed_by(accounts, card, judging->sender);
+    if (!is_manager && adds_role(accounts, judging->command, ROLE_GUEST))
+        return CHAT_GUEST_NEEDS_MANAGER;
     if (has_people && kind == EVENT_MEMBERS_ADDED)
         return judge_joiners(judging, &people, &card->id);
     bool is_leaving = has_people && sender_id_equal(&people.ids[0], &judging->sender->id);
-    if (!is_leaving && !room_is_managed_by(accounts, card, judging->sender))
-        return CHAT_NOT_MANAGER;
+    if (!is_leaving && !is_manager) return CHAT_NOT_MANAGER;
     if (has_people)
         return unless(account_membership(accounts_find(accounts, &people.ids[0]), &card->id) !=
                           NULL,
@@ -248,6 +259,19 @@ static enum chat_rejection judge_missing(const struct judging *judging)
                   CHAT_NO_ROOM);
 }
 
+/* Comes before the other rules, whose rejections would reveal that a room exists. */
+static enum chat_rejection judge_guest(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    enum event_kind kind = command->kind;
+    if (kind == EVENT_ROOM_CREATED)
+        return unless(command_opens_direct(command), CHAT_NOT_FOR_GUESTS);
+    if (judging->card == NULL || account_membership(judging->sender, &judging->card->id) == NULL)
+        return CHAT_NO_ROOM;
+    return unless(event_kinds[kind].subject != SUBJECT_ROOM && kind != EVENT_MEMBERS_ADDED,
+                  CHAT_NOT_FOR_GUESTS);
+}
+
 enum chat_rejection room_judge(const struct chat *chat, const struct command *command)
 {
     enum event_kind kind = command->kind;
@@ -262,6 +286,9 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
     const struct room_card *card = judging.card;
     bool is_barred = account_is_bot(judging.sender) && !command_opens_direct(command);
     if (is_management_kind(kind) && (judging.sender == NULL || is_barred)) return CHAT_NEEDS_PERSON;
+    enum chat_rejection rejection =
+        account_is_guest(judging.sender) ? judge_guest(&judging) : CHAT_ACCEPTED;
+    if (rejection != CHAT_ACCEPTED) return rejection;
     if (kind == EVENT_ROOM_CREATED) return judge_creation(&judging);
     if (card == NULL) return judge_missing(&judging);
     /* The first node did not know this alias yet. It will when the client tries again. */

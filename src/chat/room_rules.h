@@ -29,8 +29,8 @@ void room_id_of_people(struct room_id *id, const struct accounts *accounts,
 bool room_fits_account(const struct catalog *catalog, const struct account *account,
                        uint32_t format, bool is_direct);
 
-/* May the account rename and archive the room, and remove others from it? If the creator of a
- * private room is gone, all its members may. */
+/* May the account rename and archive the room, add guests, and remove others? If the creator of a
+ * private room is gone or a guest, all its members may. A guest never may. */
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
                         const struct account *account);
 /* May the account write outside threads, pin and describe? In an announcement room, only managers
@@ -40,6 +40,6 @@ bool room_lets_post(const struct accounts *accounts, const struct room_card *car
 /* Does room_judge accept this command only if its sender is an administrator? */
 bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
                       const struct command *command);
-/* Is it a private room without an active person? From data format 4 on, the operator can add
- * people to it. */
+/* Is it a private room without active people other than guests? From data format 4 on, the operator
+ * can add people to it. */
 bool room_is_deserted(const struct accounts *accounts, const struct room_card *card);

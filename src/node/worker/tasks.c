@@ -143,9 +143,9 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     }
     run->steps_done++;
     /* The leader has the other command's event, but this node may not have it yet. */
-    if (step->may_be_done &&
-        (rejection == CHAT_ROOM_EXISTS || rejection == CHAT_PUSH_KEY_EXISTS ||
-         rejection == CHAT_NO_CREDENTIAL || rejection == CHAT_ACCOUNT_EXISTS)) {
+    if (step->may_be_done && (rejection == CHAT_ROOM_EXISTS || rejection == CHAT_PUSH_KEY_EXISTS ||
+                              rejection == CHAT_NO_CREDENTIAL || rejection == CHAT_ACCOUNT_EXISTS ||
+                              rejection == CHAT_NOT_MEMBER || rejection == CHAT_NO_ROOM)) {
         web_thread_barrier(run->thread, on_overtaken, run);
         return;
     }
