@@ -16,6 +16,7 @@
 #include "base/params.h"
 #include "chat/outcome.h"
 #include "web/http.h"
+#include "web/ip_counts.h"
 
 struct report;
 struct sign_in_services;
@@ -49,6 +50,9 @@ struct request_context {
     enum http_method method;
     uint64_t started_ns;
     struct caller caller;
+    char address[ADDRESS_TEXT_MAX]; /* conn_ip, which the log needs after the client has left */
+    bool has_authorization;         /* the header, valid or not */
+    bool continues_copy;            /* the response is a later part of an export or a backup */
     struct accounts *accounts; /* a reference, so that reads on other threads can use the table */
     struct catalog *catalog;   /* the same */
     struct room_access *room;  /* the route's ":room", if the caller may read it; else NULL */

@@ -167,6 +167,8 @@ struct account {
     uint64_t pause_number, quiet_days_number; /* of the events that set the next two; 0 = none */
     int64_t paused_until_ms;                  /* nothing notifies before this time */
     uint32_t quiet_days;                      /* see notify_is_quiet */
+    uint64_t guessed_number;                  /* of the last codes_guessed, or 0 */
+    int64_t guessed_ms;                       /* when it last had too many wrong codes, or 0 */
 
     /* Add new members above this line. Each must be named by a declaration in kinds.c. */
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
@@ -251,7 +253,7 @@ struct account_body { /* which members are set depends on the kind */
     struct slice email; /* of a contact, whose full name is `text` */
     uint64_t number;    /* of an invitation, a proof, a credential or a subscription */
     struct sender_id inviter;
-    int64_t created_ms;
+    int64_t created_ms, guessed_ms;
     int64_t ends_ms; /* of a status or a pause */
     uint32_t days;   /* of the week, as bits */
     uint64_t step;   /* of a one-time code */

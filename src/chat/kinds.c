@@ -226,6 +226,7 @@ static const struct body person_body = {CHECKED(check_person, REFERS_TO_NONE)};
 static const struct body mark_body = {CHECKED(check_mark, REFERS_TO_NONE)};
 static const struct body slack_id_body = {CHECKED(check_slack_id, REFERS_TO_NONE)};
 static const struct body settings_body = {CHECKED(check_settings, REFERS_BY_NUMBER)};
+static const struct body names_body = {CHECKED(check_text, REFERS_TO_NONE)};
 static const struct body nothing_body = {CHECKED(check_nothing, REFERS_TO_NONE)};
 static const struct body expiry_body = {CHECKED(check_expiry, REFERS_BY_SEQ)};
 static const struct body sender_body = {CHECKED(check_sender, REFERS_TO_NONE)};
@@ -280,6 +281,8 @@ static const struct body pause_body = {
 static const struct body quiet_days_body = {
     FIELDS({NUMBER(days, (1u << WEEK_DAYS) - 1), KEPT_NUMBER(quiet_days)}),
     NEWEST(quiet_days_number)};
+static const struct body guessed_body = {
+    FIELDS({TIME(guessed_ms), KEPT_NUMBER(guessed_ms)}), NEWEST(guessed_number)};
 static const struct body contact_body = {
     FIELDS({KEPT_LINE(email, email), .is_valid = email_is_valid, .may_be_empty = true},
            {KEPT_LINE(text, full_name), .may_be_empty = true}),

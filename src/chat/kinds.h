@@ -27,6 +27,7 @@
  *   purge_began           the id of the sender                   0
  *   purge_ended           the number of its purge_began          0
  *   settings_shared       "NUMBER SETTINGS" (config/shared.h)    0
+ *   settings_named        "NAME, NAME" (store/audit.h)           0
  *   time_set_back         SINCE_MS                               0
  *   those about accounts  see account.h                          0
  *
@@ -231,7 +232,12 @@ enum kind_audit {
       guest_invitation_body, KIND_CREDENTIAL | KIND_SECRET | KIND_ERASABLE, LOGS_ALWAYS,           \
       "made an invitation for a guest")                                                            \
     X(EVENT_GUEST_ROLE_SET, "guest_role_set", FORMAT_GUESTS, SUBJECT_ACCOUNT, BY_ADMIN,            \
-      guest_body, 0, LOGS_ALWAYS, "made @ a guest")
+      guest_body, 0, LOGS_ALWAYS, "made @ a guest")                                                \
+    X(EVENT_CODES_GUESSED, "codes_guessed", 5, SUBJECT_ACCOUNT, BY_OWNER, guessed_body,            \
+      KIND_ERASABLE, LOGS_SIGN_IN,                                                                 \
+      "or somebody with their password or reset link entered too many wrong codes")                \
+    X(EVENT_SETTINGS_NAMED, "settings_named", 5, SUBJECT_CHAT, BY_OPERATOR, names_body, 0,         \
+      LOGS_NEVER, "")
 
 #define EVENT_KIND_ENUM(name, ...) name,
 enum event_kind { EVENT_KIND_TABLE(EVENT_KIND_ENUM) EVENT_KINDS };
