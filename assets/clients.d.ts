@@ -25,5 +25,7 @@ declare module "phoenix" {
         closeWasClean: boolean;
         decode: (data: string | ArrayBuffer, deliver: (message: object) => void) => void;
         heartbeatIntervalMs: number; // read at each heartbeat
+        pendingHeartbeatRef: string | null;
+        resetHeartbeat(): void;
     }
 }

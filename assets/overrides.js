@@ -71,9 +71,16 @@ export function overrideClients(live) {
   decodeGzip(live.socket);
   repeatPatches(live);
   redirectWithoutFragment(live);
+  takeFramesAsPongs(live.socket);
 }
 
 // ---- private state ----
+
+/** On a slow network a heartbeat may wait behind other frames, and the client would close a
+ * connection that still delivers. @param {Socket} socket */
+function takeFramesAsPongs(socket) {
+  socket.onMessage(() => { if (socket.pendingHeartbeatRef) socket.resetHeartbeat(); });
+}
 
 /** The client knows only one server, but reads its URL at each attempt to connect.
  * @param {Socket} socket @param {string} origin */

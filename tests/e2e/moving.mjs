@@ -263,6 +263,16 @@ function patienceTests() {
   test('a page stays when its round trip grows to 3 s', limit, async () => {
     const [tab] = await visit(world);
     await world.network.slowDown({ ms: 1500, isOnlyPages: true });
+    // TCP takes the first late packet for lost, and holds back what follows. So a heartbeat soon
+    // after it needs nearly two round trips.
+    await tab.page.evaluate(async () => {
+      const { socket } = window.liveSocket;
+      socket.resetHeartbeat();
+      socket.ping(() => {});
+      await new Promise(done => { setTimeout(done, 700); });
+      socket.clearHeartbeats();
+      socket.sendHeartbeat();
+    });
     for (const text of ['one', 'two', 'three']) await tab.say(text);
     assert.equal((await tab.sockets()).length, 1);
   });

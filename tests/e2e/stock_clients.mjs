@@ -111,6 +111,21 @@ test('the socket follows its URL and its heartbeat, and shows its connection', (
   assert.equal(page.isClosedOnPurpose(socket), true);
 });
 
+test('a late heartbeat closes the connection only if no other frame has arrived', () => {
+  const { page, live, socket, sockets } = load();
+  page.overrideClients(live);
+  socket.connect();
+  sockets[0].readyState = 1;
+  sockets[0].onopen();
+  socket.sendHeartbeat();
+  sockets[0].onmessage({ data: JSON.stringify([null, null, 'say', 'notice', {}]) });
+  socket.heartbeatTimeout();
+  assert.equal(sockets[0].readyState, 1);
+  socket.sendHeartbeat();
+  socket.heartbeatTimeout();
+  assert.equal(sockets[0].readyState, 3);
+});
+
 test('the client shows a pending link and its place in the history', () => {
   const { page, live } = load();
   assert.equal(page.historyPosition(live), 0);
