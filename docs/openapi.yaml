@@ -1462,7 +1462,7 @@ paths:
                 login: {type: string}
                 name: {type: string}
                 password: {type: string}
-                role: {type: string, enum: [member, admin], default: member}
+                role: {type: string, enum: [member, admin, guest], default: member}
       responses:
         '201':
           description: The new account
@@ -1507,6 +1507,8 @@ paths:
       tags: [Accounts]
       operationId: setRole
       summary: Change a role
+      description: |
+        A new guest leaves the default rooms, and keeps the others. A former guest joins the default rooms. The role `guest` needs data format 5.
       security: *managers
       requestBody:
         content:
@@ -1514,7 +1516,7 @@ paths:
             schema:
               type: object
               required: [role]
-              properties: {role: {type: string, enum: [member, admin]}}
+              properties: {role: {type: string, enum: [member, admin, guest]}}
       responses: *account
   /api/accounts/{login}/picture:
     parameters: *login
@@ -1537,7 +1539,7 @@ paths:
     post:
       tags: [Accounts]
       operationId: addSuccessor
-      summary: Add a person to a private room that has no active people
+      summary: Add a person to a private room where nobody but guests is active
       description: |
         Needs the cluster's secret, and data format 4. 409 `ambiguous_room` names the keys of such rooms with this title.
       security: *managers
@@ -1719,7 +1721,7 @@ paths:
             schema:
               type: object
               properties:
-                role: {type: string, enum: [member, admin], default: member}
+                role: {type: string, enum: [member, admin, guest], default: member}
                 uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
                 expires_in: {type: integer, maximum: 7776000, default: 604800, description: Seconds}
       responses: *secret
@@ -2157,7 +2159,7 @@ components:
             properties:
               login: {type: string, description: Or a bot's name}
               name: {type: string}
-              role: {type: string, enum: [member, admin, bot]}
+              role: {type: string, enum: [member, admin, guest, bot]}
               active: {type: boolean}
         next: {type: string, nullable: true}
     Sent:
@@ -2241,7 +2243,8 @@ components:
             factor_ended, code_used, provider_allowed, provider_refused, settings_shared,
             slack_user_set, contact_set, slack_channel_set, time_set_back,
             pause_set, quiet_days_set,
-            room_announcement_set, room_group_set, later_set, later_due]
+            room_announcement_set, room_group_set, later_set, later_due,
+            guest_created, guest_invited, guest_role_set]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2391,7 +2394,7 @@ components:
         id: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of their messages}
         login: *text
         name: *text
-        role: {type: string, enum: [member, admin, bot], description: '`bot` only for a bot''s own account'}
+        role: {type: string, enum: [member, admin, guest, bot], description: '`bot` only for a bot''s own account'}
         active: {type: boolean}
         unclaimed: {type: boolean, description: 'Imported, and has never signed in. Absent otherwise'}
         second_factor: {type: boolean, description: Absent without one}
@@ -2403,7 +2406,8 @@ components:
         paused_until: {type: string, format: date-time, description: Absent unless their notifications are paused}
         signed_in_at: {type: string, format: date-time, description: When the last session began}
         reset_at: {type: string, format: date-time, description: When the last reset link was made}
-        bots: {type: array, items: *text, description: 'After a deactivation: the bots whose tokens this person made'}
+        bots: {type: array, items: *text, description: 'After a deactivation, or setting the role `guest`: the bots whose tokens this person made'}
+        room_count: {type: integer, description: 'After setting the role `guest`: how many rooms the person is still in, without direct conversations'}
     Unread:
       type: object
       required: [rooms, number, pending]
@@ -2461,7 +2465,7 @@ components:
         full_name: &fromSlack {type: string, description: Only with the first link of an imported person}
         slack_id: *fromSlack
         email: *fromSlack
-        role: {type: string, enum: [member, admin]}
+        role: {type: string, enum: [member, admin, guest]}
         uses_left: {type: integer, description: Of an invitation}
         by: {type: string, description: Who made a listed invitation}
         client: {type: string, description: The browser or program of a listed session}

@@ -270,12 +270,14 @@ static bool plan_relinking(struct task *task, const struct account *account, uin
     return true;
 }
 
-static bool invites_admin(struct task *task)
+/* Does the invitation promise more than the account has, or does its maker expect a guest? */
+static bool invites_other_role(struct task *task, const struct account *account)
 {
     const struct account *inviter;
     const struct credential *invitation = link_find(
         &task->tables.directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
-    return invitation != NULL && invitation->role == ROLE_ADMIN;
+    return invitation != NULL && invitation->role != account->role &&
+           (invitation->role != ROLE_MEMBER || account_is_guest(account));
 }
 
 static bool plan_returning(struct task *task, const struct account *account)
@@ -294,9 +296,9 @@ static bool plan_returning(struct task *task, const struct account *account)
     }
     if (is_out || (account->is_admitted && !task->outsider.person.is_allowed))
         return refuse(task, let_in_no_access);
-    if (invites_admin(task) && account->role != ROLE_ADMIN)
+    if (invites_other_role(task, account))
         return refuse(task, "You have an account already, and an invitation does not change it. "
-                            "An administrator, or `livetea accounts role LOGIN admin`, can.");
+                            "An administrator, or `livetea accounts role LOGIN ROLE`, can.");
     task->proof = account->proof_number;
     return true;
 }
@@ -360,6 +362,9 @@ static bool plan_newcomer(struct task *task)
     } else if (namesake != NULL && !namesake->is_active) {
         return refuse(task, "The account with your login is deactivated. If it is not yours, ask "
                             "an administrator for an invitation.");
+    } else if (account_is_guest(namesake)) {
+        return refuse(task, "A guest has your login. If that is you, sign in with your password. "
+                            "If not, ask an administrator for an invitation.");
     } else {
         act_as(task, &id);
         task_add(task, EVENT_ACCOUNT_CREATED)->body.role = ROLE_MEMBER;

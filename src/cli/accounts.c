@@ -19,6 +19,7 @@ static const struct option_spec accounts_options[] = {
     ADMIN_OPTION_ROWS,
     OUTPUT_OPTION_ROW("table|json", "Format of a list. Default: table on a terminal, else JSON."),
     {.name = "admin", .help = "With invite or add: as an administrator."},
+    {.name = "guest", .help = "With invite or add: as a guest, who sees only their own rooms."},
     {.name = "uses",
      .argument = "N",
      .help = "With invite: for N people. Default: 1.",
@@ -68,14 +69,16 @@ struct account_verb {
 static const struct account_verb verbs[] = {
     {"enable", "", "POST", "/api/accounts/enable",
      .says = "Accounts are on. This link makes one administrator, and is valid for 7 days."},
-    {"invite", "", "POST", "/api/invitations", "admin uses expires",
+    {"invite", "", "POST", "/api/invitations", "admin guest uses expires",
      .says = "Send this link to those whom you invite. It is not shown again."},
-    {"add", "LOGIN", "POST", "/api/accounts", "admin name password-stdin", .says = "* is added."},
+    {"add", "LOGIN", "POST", "/api/accounts", "admin guest name password-stdin",
+     .says = "* is added."},
     {"reset", "LOGIN", "POST", "/api/accounts/*/reset", "factor",
      .says = "* is signed out. This link sets a new password, and is valid for a day."},
     {"deactivate", "LOGIN", "POST", "/api/accounts/*/deactivate", .says = "* is deactivated."},
     {"activate", "LOGIN", "POST", "/api/accounts/*/activate", .says = "* can sign in again."},
-    {"role", "LOGIN admin|member", "POST", "/api/accounts/*/role", .says = "* has that role."},
+    {"role", "LOGIN admin|member|guest", "POST", "/api/accounts/*/role",
+     .says = "* has that role."},
     {"erase", "LOGIN", "DELETE", "/api/accounts/*", .says = "The name of * is erased."},
     {"successor", "LOGIN ROOM", "POST", "/api/accounts/*/successor", .says = "* is in that room."},
     {"revoke", "ID", "DELETE", "/api/invitations/*", .says = "Invitation * is revoked."},
@@ -176,6 +179,10 @@ static int change(const struct args *args, struct admin *admin, const struct acc
     LOCAL_BUF(text, TEXT_MAX);
     add_with(&text, verb->says, args->words[1], false);
     fprintf(url.len > 0 ? cli->err : cli->out, "%.*s\n", (int)text.len, text.at);
+    buf_reset(&text);
+    table_add_value(&text, json_get(result.json, "room_count"));
+    if (json_get(result.json, "room_count") != NULL)
+        fprintf(cli->out, "Rooms that they can still read: %.*s\n", (int)text.len, text.at);
     const struct json *bots = json_get(result.json, "bots");
     for (size_t i = 0; i < json_count(bots); i++) {
         buf_reset(&text);
@@ -215,10 +222,13 @@ static int make_body(const struct args *args, const struct account_verb *verb, s
 {
     const char *name = args_text(args, "name");
     const char *role = args_has(args, "admin") ? "admin" : NULL;
+    if (args_has(args, "guest") && role != NULL)
+        return args_error(args, "--admin and --guest exclude each other");
+    if (args_has(args, "guest")) role = "guest";
     if (strcmp(verb->name, "role") == 0) role = args->words[2];
     uint64_t uses = args_number(args, "uses", 0), expires_ms = args_number(args, "expires", 0);
-    if (role != NULL && strcmp(role, "admin") != 0 && strcmp(role, "member") != 0)
-        return args_error(args, "role '%s': must be admin or member", role);
+    if (role != NULL && !role_read(&(enum role){ROLE_MEMBER}, slice_from(role)))
+        return args_error(args, "role '%s': must be guest, admin or member", role);
     buf_add_char(body, '{');
     if (role != NULL) json_add_text(body, "role", slice_from(role));
     if (strcmp(verb->name, "successor") == 0) {
@@ -317,28 +327,29 @@ const struct cli_command accounts_command = {
     .name = "accounts",
     .arguments = "[ACTION [LOGIN]]",
     .summary = "switches accounts on; invites, lists and deactivates people",
-    .help = "enable            requires accounts from now on, for good, and prints a link for the\n"
-            "                  first administrator\n"
-            "invite            prints an invitation link; see --admin, --uses and --expires\n"
-            "invite --imported prints login, name and link for each person from an import\n"
-            "add LOGIN         adds a person with --password-stdin; see --admin and --name\n"
-            "list              lists the people\n"
-            "reset LOGIN       signs the person out, and prints a link for a new password;\n"
-            "                  see --factor\n"
-            "deactivate LOGIN  ends the person's sessions, token and invitations\n"
-            "activate LOGIN    lets the person sign in again\n"
-            "role LOGIN ROLE   makes the person an admin or a member\n"
-            "erase LOGIN       erases a deactivated person's name and login for good\n"
-            "successor LOGIN ROOM\n"
-            "                  adds the person to a private room that has no active people\n"
-            "require [RULE]    shows or sets what signing in needs: any, second-factor or\n"
-            "                  provider. It says whom that affects, and asks first\n"
-            "invitations       lists the open invitations\n"
-            "revoke ID         revokes an invitation\n"
-            "log               lists who did which of these, and who deleted what\n"
-            "sign-ins          lists sign-ins, and new passwords and tokens\n"
-            "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
-            "5 result unknown (check the log).",
+    .help =
+        "enable            requires accounts from now on, for good, and prints a link for the\n"
+        "                  first administrator\n"
+        "invite            prints an invitation link; see --admin, --guest, --uses, --expires\n"
+        "invite --imported prints login, name and link for each person from an import\n"
+        "add LOGIN         adds a person with --password-stdin; see --admin, --guest, --name\n"
+        "list              lists the people\n"
+        "reset LOGIN       signs the person out, and prints a link for a new password;\n"
+        "                  see --factor\n"
+        "deactivate LOGIN  ends the person's sessions, token and invitations\n"
+        "activate LOGIN    lets the person sign in again\n"
+        "role LOGIN ROLE   makes the person an admin, a member or a guest\n"
+        "erase LOGIN       erases a deactivated person's name and login for good\n"
+        "successor LOGIN ROOM\n"
+        "                  adds the person to a private room where nobody but guests is active\n"
+        "require [RULE]    shows or sets what signing in needs: any, second-factor or\n"
+        "                  provider. It says whom that affects, and asks first\n"
+        "invitations       lists the open invitations\n"
+        "revoke ID         revokes an invitation\n"
+        "log               lists who did which of these, and who deleted what\n"
+        "sign-ins          lists sign-ins, and new passwords and tokens\n"
+        "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached,\n"
+        "5 result unknown (check the log).",
     COMMAND_OPTIONS(accounts_options),
     .words_max = 3,
     .run = run_accounts};

@@ -77,7 +77,10 @@ static enum live_find find(const struct channel *channel, struct slice path,
     if (found != LIVE_FOUND) return found;
     /* A change of role closes the socket, so this also ends an open page with its links. */
     const struct page_route *route = target->route;
-    if (route->form == FORM_ADMIN && !channel->session->principal.is_admin) {
+    const struct principal *caller = &channel->session->principal;
+    bool is_guest = account_is_guest(accounts_find(page_accounts(channel->host), &caller->id));
+    if ((route->form == FORM_ADMIN && !caller->is_admin) ||
+        (route->view == cluster_page.view && is_guest)) {
         buf_add_char(to, '/');
         return LIVE_ELSEWHERE;
     }

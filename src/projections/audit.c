@@ -22,7 +22,7 @@ static bool is_audited_change(const struct projecting *p)
     case LOGS_FOR_OTHERS: return !sender_id_equal(&event->sender_id, &event->account);
     case LOGS_MODERATION:
         return !sender_id_equal(&event->sender_id, &p->about->sender_id) && !is_purged(p);
-    case LOGS_INVITATION: return p->about->kind == EVENT_INVITATION_MADE;
+    case LOGS_INVITATION: return general_kind(p->about->kind) == EVENT_INVITATION_MADE;
     case LOGS_OPERATOR_IN_PRIVATE: /* the operator has a name in events */
         return event->sender.len > 0 && room_is_private(event->room);
     }

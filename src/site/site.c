@@ -657,6 +657,11 @@ void handle_page(struct request_context *ctx, const struct http_request *request
     }
     if (site_is_closed(ctx, request)) return;
 
+    if (address.view == cluster_page.view &&
+        account_is_guest(accounts_find(ctx->accounts, &ctx->caller.principal.id))) {
+        site_reject_login(ctx, 403, "Guests cannot open this page.");
+        return;
+    }
     if (address.room_len > 0 && site_lacks_room(ctx, route_room(&address))) return;
     struct visit *visit = visit_new(ctx, request, address);
     /* A person with a login has read what their browser's visitor has read. */

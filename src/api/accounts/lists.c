@@ -229,6 +229,8 @@ static const char *find_words(const struct audit_entry *entry, bool is_bot)
     bool is_admin = entry->role == ROLE_ADMIN, is_new = kind == EVENT_ACCOUNT_CREATED;
     if (is_new && sender_id_equal(&entry->by, &entry->account))
         return is_admin ? "joined as an administrator" : "joined";
+    if (kind == EVENT_GUEST_CREATED && sender_id_equal(&entry->by, &entry->account))
+        return "joined as a guest";
     if (is_bot && is_new) return "added the bot @";
     if (is_bot && kind == EVENT_ACCOUNT_DEACTIVATED) return "removed the bot @";
     if (is_admin && is_new) return "added @ as an administrator";

@@ -87,6 +87,14 @@ static void add_bots_of(struct buf *body, const struct request_context *ctx,
     mem_free(list.items);
 }
 
+static size_t count_rooms(const struct account *account)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < account->memberships_count; i++)
+        count += (account->memberships[i].flags & MEMBERSHIP_DIRECT) == 0;
+    return count;
+}
+
 /* Responds with the secret that the task has made, or else with the person that it is about. */
 void reply_account(struct request_context *ctx, const struct task *task)
 {
@@ -101,7 +109,9 @@ void reply_account(struct request_context *ctx, const struct task *task)
         json_add_bool(body, "done", true);
     if (task->action == &action_make_reset_link && params_flag(&task->params, "unclaimed"))
         add_contact(body, account);
-    if (task->action == &action_deactivate) add_bots_of(body, ctx, &task->account);
+    bool is_demoted = task->action == &action_set_role && account_is_guest(account);
+    if (is_demoted) json_add_u64(body, "room_count", count_rooms(account));
+    if (is_demoted || task->action == &action_deactivate) add_bots_of(body, ctx, &task->account);
     if (task->action == &action_sign_in)
         cookie_add_known(&ctx->headers, &ctx->thread->keys, slice_from(task->login),
                          config_is_secure(ctx->thread->config));

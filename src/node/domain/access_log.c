@@ -27,7 +27,7 @@ static bool takes_access(const struct event *event, const struct accounts *befor
     }
     /* An activation shows that a deactivation is not to be repeated. */
     return kind == EVENT_ACCOUNT_DEACTIVATED || kind == EVENT_ACCOUNT_ACTIVATED ||
-           kind == EVENT_ACCOUNT_ERASED || kind == EVENT_ROLE_SET ||
+           kind == EVENT_ACCOUNT_ERASED || general_kind(kind) == EVENT_ROLE_SET ||
            kind == EVENT_PROVIDER_REFUSED || kind == EVENT_FACTOR_SET ||
            kind == EVENT_FACTOR_ENDED || kind == EVENT_SIGN_IN_RULE_SET;
 }

@@ -16,7 +16,8 @@ static bool has_role(const struct accounts *accounts, enum role role)
 
 static bool has_people(const struct accounts *accounts)
 {
-    return has_role(accounts, ROLE_MEMBER) || has_role(accounts, ROLE_ADMIN);
+    return has_role(accounts, ROLE_GUEST) || has_role(accounts, ROLE_MEMBER) ||
+           has_role(accounts, ROLE_ADMIN);
 }
 
 static bool needs_link(const struct web_thread *thread)
