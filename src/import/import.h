@@ -82,6 +82,7 @@ enum known_fact {
     FACT_CUT,        /* by a room's key: the time up to which its messages are deleted */
     FACT_IMPORTED,   /* by a room's key: the time of its newest message or edit from Slack */
     FACT_OLD_IMPORT, /* by a room's key: 1 if an import has filled it without a Slack id */
+    FACT_WRITTEN,    /* by a room's key: 1 if it has a message that is not from Slack */
     FACT_PURGE,      /* by a sender's id: the number of its last purge_began */
     FACT_BOT,        /* by a bot's id: enum origin */
     FACT_MEMBER,     /* by a room's id and an account's id: enum origin */

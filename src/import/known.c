@@ -35,8 +35,6 @@ static void note_members(struct import *import, const struct event *event)
     uint64_t origin = is_imported(import, event) ? ORIGIN_IMPORT : ORIGIN_CHAT;
     if (event->kind == EVENT_MEMBER_REMOVED)
         origin = event->is_imported ? ORIGIN_LEFT : ORIGIN_REMOVED;
-    else if (!room_is_private(event->room))
-        return;
     key.room = room_id_of(event->room);
     membership_subjects(&people, event);
     for (size_t i = 0; i < people.count; i++) {
@@ -53,7 +51,10 @@ void known_note(struct import *import, const struct event *event)
     int64_t sent_ms = event->at_ms;
     switch ((int)event->kind) {
     case EVENT_MESSAGE_SENT:
-        if (!is_imported(import, event)) break;
+        if (!is_imported(import, event)) {
+            *table_at(&import->facts[FACT_WRITTEN], event->room) = 1;
+            break;
+        }
         import->imported_ms = event->at_ms;
         *table_at(&import->facts[FACT_IMPORTED], event->room) = (uint64_t)event->at_ms;
         if (!event->is_imported) *table_at(&import->facts[FACT_OLD_IMPORT], event->room) = 1;

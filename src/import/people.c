@@ -163,12 +163,16 @@ static void take_names(struct person *person, const struct json *user, const str
     take_name(person->names[1], json_text(profile, "real_name"));
 }
 
+static bool is_guest(const struct json *user)
+{
+    return json_flag(user, "is_restricted") || json_flag(user, "is_ultra_restricted") ||
+           json_flag(user, "is_stranger");
+}
+
 static enum standing standing_of(const struct json *user)
 {
     if (json_flag(user, "deleted")) return STANDING_LEFT;
-    if (json_flag(user, "is_restricted") || json_flag(user, "is_ultra_restricted") ||
-        json_flag(user, "is_stranger"))
-        return STANDING_GUEST;
+    if (is_guest(user)) return STANDING_GUEST;
     bool is_admin = json_flag(user, "is_admin") || json_flag(user, "is_owner") ||
                     json_flag(user, "is_primary_owner");
     return is_admin ? STANDING_ADMIN : STANDING_MEMBER;
@@ -178,9 +182,10 @@ static void set_standing(struct person *person, enum standing standing)
 {
     if (person->role == ROLE_BOT) return;
     person->standing = standing;
-    /* A guest stays deactivated, because a member can read every public room. */
-    person->is_active = standing >= STANDING_MEMBER;
-    person->role = standing == STANDING_ADMIN ? ROLE_ADMIN : ROLE_MEMBER;
+    person->is_active = standing != STANDING_LEFT;
+    if (standing == STANDING_GUEST) person->role = ROLE_GUEST;
+    if (person->role != ROLE_GUEST)
+        person->role = standing == STANDING_ADMIN ? ROLE_ADMIN : ROLE_MEMBER;
 }
 
 struct listing {
@@ -208,6 +213,7 @@ static int on_user(void *owner, const struct json *user)
     person->turn = import->turn;
     take_names(person, user, profile);
     if (json_flag(user, "is_bot") && !person->is_known) person->role = ROLE_BOT;
+    if (is_guest(user)) set_standing(person, STANDING_GUEST); /* one who has left keeps the role */
     set_standing(person, standing_of(user));
     text_copy(person->email, sizeof person->email, json_text(profile, "email"));
     person->is_primary_owner = json_flag(user, "is_primary_owner");

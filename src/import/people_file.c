@@ -144,13 +144,17 @@ static void take_access(struct import *import, struct person *person, enum stand
                                                  "is a member in Slack", "is an admin in Slack"};
     enum standing now = person->standing;
     bool is_known = before != STANDINGS;
-    /* An edit that let a guest in was not meant for somebody who has left since. */
-    bool has_left = is_known && now == STANDING_LEFT && before != STANDING_LEFT;
-    if (!has_left && (!is_known || (role == ROLE_ADMIN) != (before == STANDING_ADMIN)))
-        person->role = role;
-    if (!has_left && (!is_known || is_active != (before >= STANDING_MEMBER)))
+    bool is_current = !is_known || now == before;
+    /* For a guest, a dry run writes "guest" and "yes". Release 0.4.0 wrote "member" and "no". */
+    bool was_active = before == STANDING_GUEST ? role == ROLE_GUEST : before != STANDING_LEFT;
+    bool is_role_edited = role == ROLE_GUEST ? before >= STANDING_MEMBER
+                                             : (role == ROLE_ADMIN) != (before == STANDING_ADMIN);
+    /* An edit was not meant to give access to somebody who has lost it in Slack since. */
+    if (is_current || (is_role_edited && now >= STANDING_MEMBER)) person->role = role;
+    if (is_current || (is_active != was_active && now != STANDING_LEFT))
         person->is_active = is_active;
-    bool has_more = (person->is_active && now < STANDING_MEMBER) ||
+    enum standing needed = person->role == ROLE_GUEST ? STANDING_GUEST : STANDING_MEMBER;
+    bool has_more = (person->is_active && now < needed) ||
                     (person->role == ROLE_ADMIN && now != STANDING_ADMIN);
     if (person->is_known || (!has_more && person->role == role && person->is_active == is_active))
         return;
@@ -208,21 +212,23 @@ static const char *take_line(struct import *import, const struct slice cells[COL
                              struct table *used)
 {
     struct person *person = people_get(import, cells[SLACK_ID]);
-    bool is_admin = ascii_is(cells[ROLE], "admin"), is_active = ascii_is(cells[ACTIVE], "yes");
+    bool is_active = ascii_is(cells[ACTIVE], "yes");
+    enum role role = 0;
     size_t before = 0;
     if (person == NULL || person->role == ROLE_BOT || !(person->is_listed || person->is_known))
         return "users.json has no person with this slack_id";
     if ((*table_at(used, cells[SLACK_ID]))++ > 0) return "an earlier line has the same slack_id";
     const char *problem = take_account(import, person, cells, used);
     if (problem != NULL) return problem;
-    if (!is_admin && !ascii_is(cells[ROLE], "member")) return "the role must be admin or member";
+    while (role < ROLES && !ascii_is(cells[ROLE], role_names[role]))
+        role++;
+    if (!role_is_of_person(role)) return "the role must be admin, member or guest";
     if (!is_active && !ascii_is(cells[ACTIVE], "no")) return "active must be yes or no";
     while (before < STANDINGS && !ascii_is(cells[IN_SLACK], standing_names[before]))
         before++;
     if (before == STANDINGS && cells[IN_SLACK].len > 0)
         return "in_slack must stay as the dry run wrote it: admin, member, guest or left";
-    take_access(import, person, (enum standing)before, is_admin ? ROLE_ADMIN : ROLE_MEMBER,
-                is_active);
+    take_access(import, person, (enum standing)before, role, is_active);
     return NULL;
 }
 

@@ -100,8 +100,8 @@ static void limit_access(struct import *import, const struct person *person)
 {
     const struct account *account = account_of_person(import, person);
     bool has_left = account->is_active && !person->is_active;
-    bool is_demoted =
-        account->is_active && account->role == ROLE_ADMIN && person->role != ROLE_ADMIN;
+    bool is_demoted = account->is_active && account->role != person->role &&
+                      (account->role == ROLE_ADMIN || person->role == ROLE_GUEST);
     bool is_unclaimed = account_is_unclaimed(account);
     if (person->is_known) {
         if (!person->is_listed || !import->turns[person->turn].is_current ||
@@ -109,11 +109,12 @@ static void limit_access(struct import *import, const struct person *person)
             return;
         people_warn(import, person);
         buf_printf(&import->warnings, "is not %s in Slack, %s here.\n",
-                   has_left ? "a member" : "an admin",
+                   has_left || person->role == ROLE_GUEST ? "a member" : "an admin",
                    is_unclaimed ? "and loses that" : "but has signed in, and stays one");
     }
     if (!is_unclaimed) return;
-    if (is_demoted) (void)writer_about(import, person, EVENT_ROLE_SET, slice_of("member"));
+    if (is_demoted)
+        (void)writer_about(import, person, EVENT_ROLE_SET, slice_from(role_names[person->role]));
     if (has_left && !writer_about(import, person, EVENT_ACCOUNT_DEACTIVATED, slice_of("")))
         fail(import, "deactivation of", person->login);
 }
@@ -169,6 +170,10 @@ static void add_members(struct import *import, const struct room *room)
                       "an earlier import removed them. A member can add them again.");
         else if (!may_join(import, person, false))
             report_skip(&import->report, SKIP_MEMBERSHIP, 1, room->slack_id, 0);
+        else if (account_is_guest(account) && room->kind == ROOM_PUBLIC &&
+                 known_fact(import, FACT_WRITTEN, slice_from(room->key)) != 0)
+            room_warn(import, room, person, "stays out of",
+                      "it has messages that are not from Slack. A manager can add this guest.");
         else if (is_tied)
             room_warn(import, room, person, "stays out of",
                       "this export may be older than an earlier one. A member can add them.");
@@ -190,6 +195,7 @@ static void remove_members(struct import *import, const struct room *room)
     if (!import->turns[room->turn].is_current && !has_newer_messages) return;
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
+        if (room->kind == ROOM_PUBLIC && person->role != ROLE_GUEST) continue;
         if (known_member(import, room, person) == ORIGIN_IMPORT && !room_has_member(room, person) &&
             account_membership(account_of_person(import, person), &room->id) != NULL) {
             send_person(import, room, EVENT_MEMBER_REMOVED, person);
@@ -377,6 +383,7 @@ static void finish_rooms(struct import *import, bool is_public, bool is_archived
             room->key[0] == '\0')
             continue;
         if (is_public) add_members(import, room);
+        if (is_public && room->is_known) remove_members(import, room);
         if (is_archived && !room->is_known)
             (void)writer_in_room(import, room->creator, room, EVENT_ROOM_ARCHIVED, slice_of("yes"));
     }
@@ -390,12 +397,12 @@ void team_end(struct import *import)
         add_members(import, room);
         remove_members(import, room);
     }
-    /* Archived rooms come first, because then they leave their members space for the others. */
-    finish_rooms(import, false, true);
-    finish_rooms(import, true, true);
-    finish_rooms(import, true, false);
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
         if (import->people[i]->is_known) set_contact(import, import->people[i]);
         if (import->people[i]->role != ROLE_BOT) limit_access(import, import->people[i]);
     }
+    /* Archived rooms come first, because then they leave their members space for the others. */
+    finish_rooms(import, false, true);
+    finish_rooms(import, true, true);
+    finish_rooms(import, true, false);
 }
