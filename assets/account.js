@@ -64,7 +64,7 @@ addEventListener("submit", event => {
   const form = /** @type {HTMLFormElement} */ (event.target), { submitter } = event;
   if (!form.closest(".forms, .door")) return;
   posted = form;
-  const question = submitter?.dataset.confirm, about = form.closest("li")?.querySelector("b")?.textContent;
+  const question = submitter?.dataset.confirm, about = submitter?.closest("li")?.querySelector("b")?.textContent;
   const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
   // A double click must not send the form twice: the first may have used up its link.
   if (!isWanted || form.ariaBusy) event.preventDefault();

@@ -8,6 +8,7 @@ import { People } from "./people.js";
  * @property {string} [login]
  * @property {string} [face]  HTML
  * @property {boolean} [bot]
+ * @property {boolean} [guest]
  * @property {number} [members]  the number of people in a group
  */
 

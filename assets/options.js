@@ -60,8 +60,8 @@ export class Options {
 
   /** A person in any list. The value mentions them.
    * @param {import("./directory.js").Entry} entry @returns {Choice} */
-  static person({ name, login, face, bot }) {
-    const value = `@${login ?? name}`, detail = bot ? `${value} · Bot` : login && value;
+  static person({ name, login, face, bot, guest }) {
+    const value = `@${login ?? name}`, detail = bot || guest ? `${value} · ${bot ? "Bot" : "Guest"}` : login && value;
     return { value, icon: "i-user", label: name, detail, login, face };
   }
 

@@ -236,6 +236,7 @@ static void add_person(struct buf *out, const struct account *account,
     json_add_text(out, "login", slice_from(account->login));
     json_add_text(out, "face", buf_slice(&face));
     if (account->role == ROLE_BOT) json_add_bool(out, "bot", true);
+    if (account_is_guest(account)) json_add_bool(out, "guest", true);
     buf_add_char(out, '}');
 }
 

@@ -4,8 +4,8 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/bot_marks.h"
 #include "pages/markup.h"
+#include "pages/person.h"
 #include "pages/picture.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"
@@ -41,7 +41,8 @@ static void add_head(struct buf *out, const struct event *event, const struct ac
     buf_add_char(out, '>');
     buf_add_html(out, author.name);
     markup_add(out, "</span>");
-    if (bot_marks_is_bot(accounts, event)) markup_add(out, "<span class=bot>Bot</span>");
+    const char *label = person_label(accounts, &event->sender_id);
+    if (label != NULL) buf_printf(out, "<span class=bot>%s</span>", label);
     if (author.login.len > 0 && accounts_has_twin(accounts, &event->sender_id)) {
         markup_add(out, "<small>@");
         buf_add_html(out, author.login);

@@ -63,6 +63,7 @@ static struct member_row row_of(const struct account *account, const struct room
     if (sender_id_equal(&account->id, &card->state.creator) && !card_is_direct(card))
         row.badge = "creator";
     if (account->role == ROLE_BOT) row.badge = "bot";
+    if (account_is_guest(account)) row.badge = "Guest";
     if (!account->is_active) row.badge = "deactivated";
     if (!account->is_active) return row;
     row.person = row.login;
@@ -106,7 +107,8 @@ void members_fill(struct members_view *view, const struct members *members, cons
     buf_printf(&field, "adding-%u", members->added);
     buf_add(&field, card->path);
     *view = (struct members_view){.is_open = true,
-                                  .may_add = !card_is_direct(card) && !card->state.is_archived,
+                                  .may_add = !card_is_direct(card) && !card->state.is_archived &&
+                                             !account_is_guest(page_account(live)),
                                   .error = posted ? posted->error : slice_from(members->error),
                                   .typed = posted ? posted->people : slice_of(""),
                                   .field = arena_move(arena, &field)};

@@ -10,6 +10,21 @@
 
 enum { TEXT_MAX = 1024, MINUTE_MS = 60 * 1000 };
 
+const char *person_label(const struct accounts *accounts, const struct sender_id *id)
+{
+    const struct account *account = accounts_find(accounts, id);
+    if (account_is_bot(account)) return "Bot";
+    return account_is_guest(account) ? "Guest" : NULL;
+}
+
+bool person_awaits_room(const struct account *account)
+{
+    if (!account_is_guest(account)) return false;
+    for (size_t i = 0; i < account->memberships_count; i++)
+        if ((account->memberships[i].flags & MEMBERSHIP_DIRECT) == 0) return false;
+    return account->is_active;
+}
+
 static enum person_state presence_of(const struct live_host *host, const struct sender_id *id)
 {
     const struct page_host *own = page_host(host);
@@ -114,6 +129,7 @@ void person_fill_card(struct person_card *card, const struct live *live, const s
                                  .state = state_of(person, shown->state),
                                  .has_namesake = accounts_has_twin(page_accounts(live->host), id),
                                  .is_admin = person->role == ROLE_ADMIN,
+                                 .is_guest = account_is_guest(person),
                                  .is_own = person == page_account(live),
                                  .may_message = person->is_active};
     side_add_mark(&text, id);

@@ -6,9 +6,9 @@
 #include "chat/file_names.h"
 #include "pages/additions.h"
 #include "pages/attachments.h"
-#include "pages/bot_marks.h"
 #include "pages/excerpt.h"
 #include "pages/markup.h"
+#include "pages/person.h"
 #include "pages/sidebar.h"
 #include "pages/when.h"
 
@@ -36,7 +36,7 @@ static void describe(struct result *result, struct live *live, const struct even
     additions_add_address(&text, message->room, message->number);
     result->path = arena_move(arena, &text);
     result->sender = arena_keep(arena, accounts_author(page_accounts(live->host), message).name);
-    result->is_bot = bot_marks_is_bot(page_accounts(live->host), message);
+    result->label = person_label(page_accounts(live->host), &message->sender_id);
     result->key = arena_keep(arena, message->room);
     result_add_room(&text, live, message->room);
     result->room = arena_move(arena, &text);

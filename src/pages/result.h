@@ -13,7 +13,8 @@ struct result { /* the texts are in the arena */
     struct slice key, room; /* of its room: the key, and the title for this reader */
     struct html text, when;
     const char *classes;
-    bool is_unread, is_bot;
+    const char *label; /* see person_label */
+    bool is_unread;
 };
 
 /* Returns false if the reader cannot see this message. `search` may be NULL. */

@@ -1,6 +1,7 @@
 #include "pages/room_shared.h"
 
 #include <assert.h>
+#include <stdio.h>
 
 #include "base/mem.h"
 #include "pages/lists.h"
@@ -57,10 +58,22 @@ void room_shared_free(void *shared_at)
     mem_free(shared);
 }
 
-uint64_t room_shared_count_members(const struct room_shared *shared)
+bool room_shared_count_members(struct room_shared *shared)
 {
-    if (shared->state.people.len > 0) return shared->state.people.len / sizeof(struct sender_id);
-    return accounts_count_members(bodies_accounts(shared->bodies), &shared->id);
+    const struct accounts *accounts = bodies_accounts(shared->bodies);
+    size_t members = accounts_count_members(accounts, &shared->id);
+    size_t guests = accounts_count_guests(accounts, &shared->id);
+    for (size_t at = 0; at < shared->state.people.len; at += sizeof(struct sender_id), members++) {
+        const struct account *one =
+            accounts_find(accounts, (const void *)(shared->state.people.at + at));
+        guests += account_is_guest(one) && one->is_active;
+    }
+    char text[sizeof shared->guests] = "";
+    if (guests > 0) snprintf(text, sizeof text, guests == 1 ? "%zu guest" : "%zu guests", guests);
+    bool is_news = members != shared->members || strcmp(text, shared->guests) != 0;
+    shared->members = members;
+    memcpy(shared->guests, text, sizeof text);
+    return is_news;
 }
 
 /* Returns true if the retention time or the number of members has changed. */
@@ -68,8 +81,6 @@ static bool update_about(struct room_shared *shared)
 {
     const struct overview *overview = shared->sidebar.overview;
     uint32_t before = shared->retention_s;
-    uint64_t members = shared->members;
-    shared->members = room_shared_count_members(shared);
     shared->retention_s = retention_in(shared->state.retention_s,
                                        overview == NULL ? 0 : overview->deletions.retention_s);
     buf_reset(&shared->kept_text);
@@ -78,7 +89,7 @@ static bool update_about(struct room_shared *shared)
         retention_add_words(&shared->kept_text, shared->retention_s);
     }
     shared->kept = buf_slice(&shared->kept_text);
-    return shared->retention_s != before || shared->members != members;
+    return room_shared_count_members(shared) || shared->retention_s != before;
 }
 
 bool room_shared_lists(void *shared_at, struct lists *lists)

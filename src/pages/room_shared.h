@@ -21,6 +21,7 @@ struct room_shared {
     bool has_threads; /* and pins: the cluster has data format 3 */
     uint64_t pins;
     uint64_t members;          /* at the last overview */
+    char guests[32];           /* "2 guests" at the last overview, or empty */
     struct slice members_path; /* empty in an open cluster */
     struct room_id id;
     struct slice pins_path; /* begins with the room's path */
@@ -44,7 +45,8 @@ struct room_shared {
     struct buf scratch;
 };
 
-uint64_t room_shared_count_members(const struct room_shared *shared);
+/* Updates `members` and `guests`. Returns true if one of them has changed. */
+bool room_shared_count_members(struct room_shared *shared);
 /* For a model from room_shared_place: the room has no later lines, at most replies in threads. */
 void room_shared_reach_end(struct room_shared *shared);
 /* Returns a model whose stream has a page of older messages, newest first. Apart from that only its

@@ -8,10 +8,11 @@
 #include "base/text.h"
 #include "chat/account_rules.h"
 #include "node/worker/web_thread.h"
+#include "pages/person.h"
 #include "pages/when.h"
 #include "site/form_page.h"
 
-enum { ROWS_MAX = 200, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
+enum { ROWS_MAX = 200, WAITING_MAX = 50, PERIODS = 4, FOLDED_MAX = 32 * NAME_MAX_BYTES };
 enum { BACKUP_OLD_MS = 26 * 3600 * 1000 }; /* as in deploy/prometheus-rules.yml */
 enum tab { TAB_PEOPLE, TAB_INVITATIONS, TAB_BOTS, TAB_DELETING, TAB_LOG, TAB_SIGN_INS, TABS };
 
@@ -27,13 +28,13 @@ struct admin_period {
 struct admin_row {
     struct slice key, title; /* key: the value that its form posts */
     struct html detail;      /* has no text of users but logins, which need no escaping */
-    const char *badge, *badge_class, *other_role, *role_button;
-    bool is_active, may_reset, has_picture;
+    const char *badge, *role, *other_role, *role_button;
+    bool is_active, is_member, may_reset, has_picture;
 };
 
 struct admin_page {
     struct form_view f;
-    struct slice refused_bots;
+    struct slice refused_bots, waiting_guests;
     struct admin_tab tabs[TABS];
     struct admin_period periods[PERIODS];
     struct form_choice rules[SIGN_IN_RULES];
@@ -43,7 +44,7 @@ struct admin_page {
     struct slice words, uses, bot, sender, older, backup, health, stale, team, rule, rule_help;
     const char *remark, *keep_help;
     bool on_people, on_invitations, on_bots, on_deleting, on_log, invites_admins, bot_reads;
-    bool is_backup_old, may_raise_rule;
+    bool invites_guests, is_backup_old, may_raise_rule;
 };
 
 struct admin_shared;
@@ -56,6 +57,9 @@ static const struct admin_tab tabs[TABS] = {
     {"deleting", "Deleting", "/-/admin?show=deleting", NULL},
     {"log", "Log", "/-/admin?show=log", NULL},
     {"sign-ins", "Sign-ins", "/-/admin?show=sign-ins", NULL}};
+
+static const char *const role_badges[ROLES] = {
+    [ROLE_ADMIN] = "administrator", [ROLE_GUEST] = "Guest"};
 
 static enum tab tab_of(const struct form_page *page)
 {
@@ -80,7 +84,7 @@ static bool has_words(const struct account *account, struct slice words, struct 
 static struct admin_row person_row(struct form_page *page, const struct account *account)
 {
     static const char *const ways[WAYS] = {"", " through the provider", " through the proxy"};
-    bool is_admin = account->role == ROLE_ADMIN;
+    bool is_member = account->role == ROLE_MEMBER;
     struct slice when = form_page_when(page, account->signed_in_ms);
     buf_printf(&page->text, "@%s · ", account->login);
     if (account->signed_in_ms == 0)
@@ -92,10 +96,10 @@ static struct admin_row person_row(struct form_page *page, const struct account 
     struct admin_row row = {.key = slice_from(account->login),
                             .title = account_name(account),
                             .detail.text = form_page_keep(page),
-                            .badge = is_admin ? "administrator" : NULL,
-                            .badge_class = account->is_active ? "role" : "role off",
-                            .other_role = role_names[is_admin ? ROLE_MEMBER : ROLE_ADMIN],
-                            .role_button = is_admin ? "Make member" : "Make admin",
+                            .role = role_badges[account->role],
+                            .is_member = is_member && !account->is_erased,
+                            .other_role = role_names[is_member ? ROLE_ADMIN : ROLE_MEMBER],
+                            .role_button = is_member ? "Make admin" : "Make member",
                             .is_active = account->is_active,
                             .has_picture = account->picture_number != 0,
                             .may_reset =
@@ -123,6 +127,16 @@ static void fill_people(struct form_page *page, struct admin_page *view)
     mem_free(list.items);
 }
 
+static void fill_waiting_guests(struct form_page *page, struct admin_page *view)
+{
+    struct list list = list_people(page->ctx->accounts);
+    for (size_t i = 0, count = 0; i < list.count && count < WAITING_MAX; i++)
+        if (person_awaits_room(list.items[i].account))
+            buf_printf(&page->text, count++ > 0 ? ", @%s" : "@%s", list.items[i].account->login);
+    view->waiting_guests = form_page_keep(page);
+    mem_free(list.items);
+}
+
 /* ---- invitations and bots ---- */
 
 static struct admin_row invitation_row(struct form_page *page, const struct listed *item)
@@ -130,7 +144,7 @@ static struct admin_row invitation_row(struct form_page *page, const struct list
     const struct credential *invitation = item->invitation;
     struct slice until = form_page_when(page, invitation->ends_ms);
     struct slice by = list_login(page->ctx->accounts, &item->account->id);
-    struct admin_row row = {.badge = invitation->role == ROLE_ADMIN ? "administrator" : NULL};
+    struct admin_row row = {.badge = role_badges[invitation->role]};
     buf_add_u64(&page->text, invitation->number);
     row.key = form_page_keep(page);
     buf_printf(&page->text, "For %" PRIu32 " more %s", invitation->uses_left,
@@ -165,6 +179,7 @@ static void fill_invitations(struct form_page *page, struct admin_page *view)
     view->uses = form_page_typed(page, &action_invite, "uses");
     if (view->uses.len == 0) view->uses = slice_of("1");
     view->invites_admins = slice_is(form_page_typed(page, &action_invite, "role"), "admin");
+    view->invites_guests = slice_is(form_page_typed(page, &action_invite, "role"), "guest");
     for (; view->rows_count < list.count && view->rows_count < ROWS_MAX; view->rows_count++)
         view->rows[view->rows_count] = invitation_row(page, &list.items[view->rows_count]);
     if (list.count == 0) view->remark = "No invitation is open.";
@@ -319,6 +334,7 @@ static void respond(void *owner, const struct audit *audit)
     view.rows = arena_take(&page->arena, ROWS_MAX * sizeof *view.rows);
     if (view.on_people) fill_people(page, &view);
     if (view.on_invitations) fill_invitations(page, &view);
+    if (view.on_people || view.on_invitations) fill_waiting_guests(page, &view);
     if (view.on_bots) fill_bots(page, &view);
     if (view.on_deleting) fill_deleting(page, &view);
     if (tab == TAB_SIGN_INS) fill_rule(page, &view);

@@ -33,7 +33,7 @@ static void fill_kind(struct form_page *page, struct room_settings_page *view,
     view->title = card->name;
     view->sign = "sign hash";
     view->about = card->state.is_default ? "A public room. Newcomers join it by themselves."
-                                         : "A public room. Everybody with an account can read it.";
+                                         : "A public room. Everybody in the team can read it.";
     if (room_is_private(card->key)) {
         view->sign = "sign icon i-lock";
         view->about = "A private room. Only its members can see it.";
@@ -92,7 +92,7 @@ static void fill(struct form_page *page, struct room_settings_page *view,
         .members = members_path(page, card),
         .typed_name = form_page_typed(page, &action_change_room, "name"),
         .state = card->state,
-        .takes_bots = may_change,
+        .takes_bots = may_change && !account_is_guest(me),
         .may_delete = me->role == ROLE_ADMIN,
         .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
         .chooses_default = is_open && me->role == ROLE_ADMIN,

@@ -16,7 +16,7 @@ struct sign_in_page {
     bool links;                  /* signing in leads on to the provider */
     bool has_lapsed, outside_asks_code;
     bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
-    bool joins_as_admin, joins_by_password, asks_code;
+    bool joins_as_admin, joins_as_guest, joins_by_password, asks_code;
     bool at_login, at_name, at_password, at_code, at_outside; /* the field that has the focus */
 };
 
@@ -129,6 +129,7 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
         account_is_person(inviter) ? " has invited you to " : "This link lets you join ";
     if (account_is_person(inviter)) view->inviter = account_name(inviter);
     view->joins_as_admin = role == ROLE_ADMIN;
+    view->joins_as_guest = role == ROLE_GUEST;
     view->joins = true;
     view->joins_by_password = accounts_may_set_password(ctx->accounts, NULL);
     if (visitor_may_be_adopted(ctx->accounts, &ctx->caller.cookie.session.principal))

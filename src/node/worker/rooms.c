@@ -11,6 +11,7 @@
 #include "pages/lists.h"
 #include "pages/notes.h"
 #include "pages/pages.h"
+#include "pages/person.h"
 #include "pages/picture.h"
 #include "pages/say.h"
 #include "pages/thread_marks.h"
@@ -794,7 +795,7 @@ static void find_renamed(void *owner, const struct part *part)
         renaming->is_found = true;
 }
 
-/* Has the sender another name or picture now, or a mentioned person another name? */
+/* Has the sender another name, label or picture now, or a mentioned person another name? */
 static bool is_renamed(const struct rooms *rooms, const struct accounts *before,
                        const struct event *event)
 {
@@ -808,6 +809,7 @@ static bool is_renamed(const struct rooms *rooms, const struct accounts *before,
     }
     return renaming.is_found ||
            !slice_equal(accounts_author(before, event).name, accounts_author(now, event).name) ||
+           person_label(before, &event->sender_id) != person_label(now, &event->sender_id) ||
            picture_number(before, &event->sender_id) != picture_number(now, &event->sender_id);
 }
 
