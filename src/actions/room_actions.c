@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "chat/markup/name_hash.h"
 #include "chat/room_rules.h"
+#include "config/config.h"
 
 enum { LOGIN_SHOWN_MAX = 64 };
 
@@ -238,6 +239,11 @@ static void report_lone_room(struct task *task)
 /* The others are added last, so that they never see a room without its title. */
 static void plan_create(struct task *task)
 {
+    if (!may_create_rooms(task->tables.accounts, &task->actor,
+                          task->tables.config->chat.restrictions)) {
+        task_fail(task, 403, "forbidden", NULL, MAY_NOT_CREATE);
+        return;
+    }
     bool is_private = params_flag(&task->params, "private");
     struct slice name = take_room_name(task, is_private);
     struct id_list people;

@@ -39,9 +39,12 @@ static void change(const struct call *call, uint64_t number, struct slice old)
         context_error(ctx, 422, "invalid_setting", "%s", errmsg.text);
         return;
     }
-    /* An older node would drop this setting with the next change that it takes. */
-    if (json_text(call->changes, "ui.call_url").len > 0 &&
-        ctx->thread->report->cluster.format < FORMAT_CALLS) {
+    /* An older node would drop these settings with the next change that it takes. */
+    uint32_t format = ctx->thread->report->cluster.format;
+    bool restricts = json_text(call->changes, "chat.create_rooms").len > 0 ||
+                     json_text(call->changes, "chat.mention_all").len > 0;
+    if ((restricts && format < FORMAT_LIMITS) ||
+        (json_text(call->changes, "ui.call_url").len > 0 && format < FORMAT_CALLS)) {
         rejection_respond(ctx, CHAT_NOT_YET);
         return;
     }

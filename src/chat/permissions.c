@@ -55,6 +55,13 @@ bool has_lost_a_room(const struct accounts *before, const struct accounts *after
     return false;
 }
 
+bool may_create_rooms(const struct accounts *accounts, const struct principal *principal,
+                      struct restrictions restrictions)
+{
+    if (restrictions.create_rooms != 0) return principal_is_admin(principal);
+    return !account_is_guest(accounts_find(accounts, &principal->id));
+}
+
 bool command_opens_direct(const struct command *command)
 {
     return command->kind == EVENT_ROOM_CREATED && command->text.len > 0;

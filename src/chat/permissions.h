@@ -27,6 +27,10 @@ struct principal { /* who reads or writes; all zero is the public */
     bool is_admin;             /* only PRINCIPAL_ACCOUNT */
 };
 
+struct restrictions { /* the settings chat.create_rooms and chat.mention_all; 0 = all members may */
+    int create_rooms, mention_all;
+};
+
 static inline struct slice principal_name(const struct principal *principal)
 {
     return slice_make(principal->name, principal->name_len);
@@ -50,6 +54,10 @@ bool may_read_room(const struct accounts *accounts, const struct principal *prin
 /* Was the principal in a private room in the first table, and is not in the later one? */
 bool has_lost_a_room(const struct accounts *before, const struct accounts *after,
                      const struct principal *principal);
+#define MAY_NOT_CREATE "You may not create rooms. Ask an administrator."
+/* Direct conversations, and the room of a bot's first message, need no such permission. */
+bool may_create_rooms(const struct accounts *accounts, const struct principal *principal,
+                      struct restrictions restrictions);
 /* Checks a command without its subject's state. */
 enum chat_rejection may_send(const struct principal *principal, const struct command *command);
 /* Does it start a direct conversation? Bots may manage rooms in no other way. */

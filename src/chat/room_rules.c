@@ -1,7 +1,6 @@
 #include "chat/room_rules.h"
 
 #include "base/text.h"
-#include "chat/permissions.h"
 
 struct judging {
     const struct chat *chat;
@@ -54,6 +53,16 @@ static bool adds_role(const struct accounts *accounts, const struct command *com
         if (account != NULL && account->role == role) return true;
     }
     return false;
+}
+
+bool room_lets_mention_all(const struct accounts *accounts, const struct room_card *card,
+                           const struct principal *principal, struct restrictions restrictions)
+{
+    if (principal->kind != PRINCIPAL_ACCOUNT || principal->is_admin) return true;
+    if (restrictions.mention_all == 0 && (card == NULL || !card->state.is_announcement))
+        return true;
+    return card != NULL &&
+           (card_is_direct(card) || is_managed_by_member(accounts, card, &principal->id));
 }
 
 /* Is it a command that this room accepts only from those who may post? */

@@ -3,7 +3,7 @@
  * Pure.
  */
 #pragma once
-#include "chat/chat.h"
+#include "chat/permissions.h"
 
 enum {
     /* Bots can go beyond it. From data format 4 on, it leaves out archived and deleted rooms, and
@@ -37,6 +37,10 @@ bool room_is_managed_by(const struct accounts *accounts, const struct room_card 
  * and the room's bots may. So there only managers add bots. */
 bool room_lets_post(const struct accounts *accounts, const struct room_card *card,
                     const struct account *account);
+/* May the principal notify all members? Only the node that takes a text checks this. `card` is NULL
+ * if that node does not know the room yet. */
+bool room_lets_mention_all(const struct accounts *accounts, const struct room_card *card,
+                           const struct principal *principal, struct restrictions restrictions);
 /* Does room_judge accept this command only if its sender is an administrator? */
 bool room_needs_admin(const struct accounts *accounts, const struct room_card *card,
                       const struct command *command);

@@ -20,6 +20,7 @@
 #include "base/err.h"
 #include "base/limits.h"
 #include "base/log.h"
+#include "chat/permissions.h"
 #include "cluster/members/join_token.h"
 #include "cluster/node.h"
 #include "push/services.h"
@@ -113,6 +114,7 @@ struct config {
         uint32_t message_max; /* code points */
         uint32_t rate;        /* 0 = no limit */
         uint32_t rate_window_ms;
+        struct restrictions restrictions;
     } chat;
     struct {
         char dir[CONFIG_PATH_MAX + 1];      /* empty: in node.data_dir; use config_files_dir */

@@ -258,8 +258,7 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     view->search = arena_keep(arena, buf_slice(&text));
     buf_add(&text, slice_of("&q=has:file"));
     view->files = arena_move(arena, &text);
-    const struct page_host *host = page_host(live->host);
-    if (host->call_url != NULL) view->call_url = slice_from(host->call_url(host->owner));
+    view->call_url = slice_from(page_host(live->host)->call_url);
     struct wording description = {.text = shared->state.description, .has_no_audience = true};
     const struct accounts *accounts = page_accounts(live->host);
     if (description.text.len > 0) {

@@ -41,6 +41,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     bool is_archived, may_join, is_member, may_leave, may_hide;
     bool is_audience;   /* it is an announcement room, in which the reader may not post */
     bool is_announcer;  /* it is such a room, and the reader may post */
+    bool is_restricted; /* the reader may not mention everybody */
     bool is_for_thread; /* `outsiders` and `unreached` belong above the thread's box */
 };
 

@@ -103,7 +103,8 @@ struct page_host {
     struct catalog *const *catalog;
     const struct projections *projections;
     void (*random)(void *owner, void *out, size_t len);
-    const char *(*call_url)(void *owner); /* returns the setting ui.call_url; may be NULL */
+    const char *call_url; /* the setting ui.call_url; may be NULL */
+    struct restrictions restrictions;
 
     /* May this session join? Completes its principal from its account. `release` follows when the
      * channel closes. Both may be NULL. */

@@ -242,7 +242,7 @@ void pages_no_room(struct buf *out, struct slice room)
     } else {
         markup_add(out, "There is no room with this name. <a href=\"/-/rooms?q=");
         text_escape_url(out, room);
-        markup_add(out, "\">Find a room, or create it</a>");
+        markup_add(out, "\">Browse rooms</a>");
     }
     end_notice(out);
 }

@@ -112,7 +112,7 @@ struct rooms_page {
     struct slice words, login, create, error;
     struct posted typed; /* the fields of the form */
     const char *title, *note;
-    bool is_list, is_new_room, is_new_direct;
+    bool is_list, offers_new, is_new_room, is_new_direct;
     struct rooms_row *rows;
     size_t rows_count;
     struct paging paging;
@@ -152,7 +152,9 @@ static void fill_form(struct rooms_page *view, const struct page_route *route)
 {
     view->title = title_of(route);
     view->is_list = route->form == FORM_NONE;
-    view->is_new_room = route->form == FORM_NEW_ROOM;
+    view->offers_new = view->is_list && view->v.may_create;
+    view->is_new_room = route->form == FORM_NEW_ROOM && view->v.may_create;
+    if (route->form == FORM_NEW_ROOM && !view->v.may_create) view->error = slice_of(MAY_NOT_CREATE);
     view->is_new_direct = route->form == FORM_NEW_DIRECT;
     *(view->is_new_room ? &view->typed.name : &view->typed.people) = route_words(route);
     if (route->posted == NULL) return;

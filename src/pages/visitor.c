@@ -164,6 +164,10 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_outdated = visitor->live->reader->is_outdated,
         .words = route_words(visitor->live->route),
     };
+    const struct live_host *host = visitor->live->host;
+    view->may_create =
+        may_create_rooms(page_accounts(host), principal, page_host(host)->restrictions);
+    view->browse = view->may_create ? "Browse or create rooms" : "Browse rooms";
     my_rooms_make(&view->mine, visitor->listing, visitor->live, sidebar, visitor->watched);
     fill_style(view, visitor, css);
     const struct account *reader = page_account(visitor->live);

@@ -36,11 +36,12 @@ enum { SUGGESTED_MAX = 3 };
 struct visitor_view {
     struct slice csrf, name, name_given, name_hint, trigger;
     bool has_name, may_rename, is_login; /* a login has a fixed name */
-    bool is_account, is_admin;
-    bool is_visitor;   /* has a name, but no account */
-    struct slice node; /* that serves the page */
-    struct slice team; /* its name; empty if it has none */
-    bool is_founder;   /* the only person of the chat, in a room for newcomers */
+    bool is_account, is_admin, may_create;
+    const char *browse; /* the label of links to the list of rooms */
+    bool is_visitor;    /* has a name, but no account */
+    struct slice node;  /* that serves the page */
+    struct slice team;  /* its name; empty if it has none */
+    bool is_founder;    /* the only person of the chat, in a room for newcomers */
     struct suggested_room {
         struct slice name, path;
     } suggested[SUGGESTED_MAX]; /* for a newcomer in such a room */

@@ -69,7 +69,8 @@ static void resolve(struct buf *list, struct company *company, const struct comm
     if (company->format < 4 || !accounts_enabled(chat->accounts) || !command_may_mention(command) ||
         draw_chance(&company->chance, 10))
         return;
-    (void)mentions_find(&found, command, chat->accounts, chat->catalog,
+    (void)mentions_find(&found, command, chat->accounts,
+                        &(struct mention_context){.catalog = chat->catalog},
                         (struct wording){.number = 0});
     listed.mentions = buf_slice(&found);
     if (chat->number == company->oracle.number) check_groups(company, &listed);

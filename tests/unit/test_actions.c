@@ -1,6 +1,7 @@
 /* Actions check their fields and plan their commands without a node or a request. */
 #include "account_fixture.h"
 #include "actions/actions.h"
+#include "config/config.h"
 
 static struct task *task; /* the last one that `plan` has made */
 
@@ -14,8 +15,11 @@ static const char *plan(const struct fixture *fixture, unsigned by, const struct
     task = task_new(&actor);
     task->action = action;
     task->room = slice_from(room);
-    task->tables = (struct task_tables){
-        .accounts = chat->accounts, .catalog = chat->catalog, .directory = directory_of(chat)};
+    static const struct config defaults;
+    task->tables = (struct task_tables){.config = &defaults,
+                                        .accounts = chat->accounts,
+                                        .catalog = chat->catalog,
+                                        .directory = directory_of(chat)};
     params_read_form(&task->params, slice_from(form));
     return task_check(task) && task_plan(task) ? "" : task->outcome.code;
 }

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "chat/markup/groups.h"
+#include "chat/room_rules.h"
 
 enum {
     ID = sizeof(struct sender_id),
@@ -53,10 +54,11 @@ struct listing {
     size_t looked_up;
     /* ---- for a new text ---- */
     struct room_id room;
-    struct wording edited; /* the text that it replaces; else empty */
+    const struct room_card *card; /* of that room; may be NULL */
+    struct wording edited;        /* the text that it replaces; else empty */
     struct doubts doubts;
     bool has_here;
-    const struct catalog *catalog;
+    struct mention_context context;
     size_t groups, grouped; /* how many groups it has mentioned, and how many ids they have */
     /* ---- for an old text ---- */
     uint64_t number;
@@ -92,6 +94,12 @@ static struct mention find_kept(const struct wording *edited, const struct name_
     return kept;
 }
 
+static bool may_mention_all(const struct listing *listing, const struct room_card *room)
+{
+    const struct mention_context *context = &listing->context;
+    return room_lets_mention_all(listing->accounts, room, &context->writer, context->restrictions);
+}
+
 /* `room` is NULL if the name was a group only in the edited text. */
 static size_t add_group(struct listing *listing, struct slice text, size_t len,
                         const struct room_card *room)
@@ -103,9 +111,10 @@ static size_t add_group(struct listing *listing, struct slice text, size_t len,
     struct mention kept = find_kept(&listing->edited, &name, 1);
     if (find_kept(&earlier, &name, 1).kind == MENTION_GROUP || listing->groups++ >= GROUPS_MAX)
         return add(listing, text, mention);
+    bool is_like_all = room != NULL && (room == listing->card || room->state.is_default);
     if (kept.kind == MENTION_GROUP)
         buf_add(&ids, kept.ids);
-    else if (room != NULL)
+    else if (room != NULL && (!is_like_all || may_mention_all(listing, room)))
         group_add_members(&ids, listing->accounts, room);
     listing->grouped += ids.len / ID;
     if (listing->grouped <= GROUPED_MAX) mention.ids = buf_slice(&ids);
@@ -126,6 +135,7 @@ static size_t add_new(void *owner, struct slice text)
     if (len <= word.len && name_is_everybody(word)) {
         bool is_here = name_is_here(word);
         mention = (struct mention){.len = word.len, .kind = is_here ? MENTION_HERE : MENTION_ALL};
+        if (!may_mention_all(listing, listing->card)) mention.kind = MENTION_NOBODY;
     }
     struct mention kept = find_kept(&listing->edited, ends, count);
     if (kept.len > 0 && kept.len >= len) mention = kept;
@@ -133,7 +143,7 @@ static size_t add_new(void *owner, struct slice text)
         mention = mention_of(NULL, word.len > mention.len ? word.len : mention.len);
     /* A person's name wins, even if several people have it. */
     struct group group =
-        group_find(listing->looked_up <= MENTIONED_MAX ? listing->catalog : NULL, text);
+        group_find(listing->looked_up <= MENTIONED_MAX ? listing->context.catalog : NULL, text);
     if (group.len > len && group.len > kept.len)
         return add_group(listing, text, group.len, group.room);
     if (mention.kind == MENTION_GROUP) return add_group(listing, text, mention.len, NULL);
@@ -181,16 +191,17 @@ bool command_may_mention(const struct command *command)
 }
 
 bool mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
-                   const struct catalog *catalog, struct wording edited)
+                   const struct mention_context *context, struct wording edited)
 {
     struct listing listing = {
         .list = list,
         .text = command->text,
         .accounts = accounts,
-        .catalog = catalog,
         .edited = edited,
         .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
     listing.room = room_id_of(command->room);
+    if (context != NULL) listing.context = *context;
+    listing.card = catalog_find(listing.context.catalog, command->room);
     make_list(&listing, add_new);
     return !list->overflowed && listing.groups <= GROUPS_MAX && listing.grouped <= GROUPED_MAX;
 }

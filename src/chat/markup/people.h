@@ -6,8 +6,14 @@
  * Pure.
  */
 #pragma once
-#include "chat/accounts.h"
 #include "chat/markup/parts.h"
+#include "chat/permissions.h"
+
+struct mention_context { /* of a new text; all zero: there are no groups, and @all works */
+    const struct catalog *catalog;
+    struct principal writer;
+    struct restrictions restrictions;
+};
 
 /* Is it a message or an edit that may have mentions? */
 bool command_may_mention(const struct command *command);
@@ -15,10 +21,10 @@ bool command_may_mention(const struct command *command);
 /* ---- each `list` is an empty buffer of MENTION_LIST_MAX bytes ---- */
 
 /* Makes the list for such a command. Each name costs a pass over all accounts. `edited` is the text
- * that an edit replaces, or empty: a name that has reached people there keeps them. `catalog` has
- * the groups, and may be NULL. Returns false if the text exceeds GROUPS_MAX or GROUPED_MAX. */
+ * that an edit replaces, or empty: a name that has reached people there keeps them. `context` may
+ * be NULL. Returns false if the text exceeds GROUPS_MAX or GROUPED_MAX. */
 bool mentions_find(struct buf *list, const struct command *command, const struct accounts *accounts,
-                   const struct catalog *catalog, struct wording edited);
+                   const struct mention_context *context, struct wording edited);
 /* Has a list from mentions_find an @here that needs mentions_add_active? */
 bool mentions_lack_active(struct slice list);
 /* Copies the command's list, and adds the active members to @here. `active` has the people who are

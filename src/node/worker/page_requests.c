@@ -180,12 +180,6 @@ static void host_add_device(void *thread, const struct session *session, struct 
     devices_add_state(out, thread, &session->principal.id, session->number);
 }
 
-static const char *host_call_url(void *owner)
-{
-    const struct web_thread *thread = owner;
-    return thread->config->ui.call_url;
-}
-
 void page_requests_offer(struct page_host *host)
 {
     host->submit = host_submit;
@@ -199,6 +193,5 @@ void page_requests_offer(struct page_host *host)
     host->number = host_number;
     host->room_at = host_room_at;
     host->is_sent = host_is_sent;
-    host->call_url = host_call_url;
     host->add_device = host_add_device;
 }

@@ -415,7 +415,9 @@ static bool find_mentions(const struct web_thread *thread, struct command_msg *m
         changes_read(&changes, message.changes))
         edited = changes_wording(&changes, &message);
     LOCAL_BUF(list, MENTION_LIST_MAX);
-    bool fits = mentions_find(&list, command, thread->accounts, thread->catalog, edited);
+    struct mention_context context = {thread->catalog, msg->principal,
+                                      thread->config->chat.restrictions};
+    bool fits = mentions_find(&list, command, thread->accounts, &context, edited);
     event_reader_end(thread->reader);
     if (!fits) return false;
     msg->mentions = shared_copy(buf_slice(&list));

@@ -514,6 +514,13 @@ void viewers_lists(struct viewers *viewers)
     viewers_counts(viewers);
 }
 
+void viewers_configure(struct viewers *viewers, const struct config *config)
+{
+    viewers->host.call_url = config->ui.call_url;
+    viewers->host.restrictions = config->chat.restrictions;
+    if (viewers_count(viewers) > 0) viewers_lists(viewers);
+}
+
 void viewers_online(struct viewers *viewers)
 {
     viewers->online++;

@@ -39,6 +39,8 @@ void viewers_counts(struct viewers *viewers);
 bool viewers_are_resting(const struct viewers *viewers);
 /* As viewers_counts, but all pages are rendered. */
 void viewers_lists(struct viewers *viewers);
+/* Call it when the thread has other settings. */
+void viewers_configure(struct viewers *viewers, const struct config *config);
 /* Other people are online. The dots follow with the next counts. */
 void viewers_online(struct viewers *viewers);
 /* Call it when the thread has another catalog. */

@@ -191,10 +191,8 @@ static void take_tail(struct web_thread *thread, struct room_msg *msg)
 
 static void use_config(struct web_thread *thread, const struct config *config)
 {
-    bool has_new_calls =
-        thread->viewers != NULL && strcmp(thread->config->ui.call_url, config->ui.call_url) != 0;
     thread->config = config;
-    if (has_new_calls) viewers_lists(thread->viewers);
+    viewers_configure(thread->viewers, config);
     rate_close(&thread->ip_rate);
     rate_init(&thread->ip_rate, IP_RATE * config->chat.rate, config->chat.rate_window_ms);
 }
@@ -413,11 +411,12 @@ int web_thread_start(struct web_thread **out, const struct web_thread_options *o
     uv_loop_init(&thread->loop);
     int rv = event_reader_open(&thread->reader, options->store, errmsg);
     if (rv != 0) return rv; /* the process ends, so nothing is freed */
-    use_config(thread, config);
+    thread->config = config;
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
     start_timers(thread);
     thread->background = background_new(&thread->loop, options->store, options->domain);
     thread->viewers = viewers_new(thread);
+    use_config(thread, config);
     thread->rooms = rooms_new(thread, viewers_host(thread->viewers));
     if (thread->number == 0) thread->sweeper = sweeper_new(thread);
     *out = thread;
