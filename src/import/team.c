@@ -36,6 +36,8 @@ static void create_account(struct import *import, const struct person *person)
 {
     struct account_body account = {
         .role = person->role, .created_ms = import->at_ms, .text = slice_from(person->login)};
+    /* limit_access makes the guests, after their messages have mentioned whom they did in Slack. */
+    if (person->role == ROLE_GUEST) account.role = ROLE_MEMBER;
     bool is_bot = person->role == ROLE_BOT;
     LOCAL_BUF(body, ACCOUNT_BODY_MAX);
     account_body_add(&body, EVENT_ACCOUNT_CREATED, &account);
@@ -113,8 +115,10 @@ static void limit_access(struct import *import, const struct person *person)
                    is_unclaimed ? "and loses that" : "but has signed in, and stays one");
     }
     if (!is_unclaimed) return;
-    if (is_demoted)
-        (void)writer_about(import, person, EVENT_ROLE_SET, slice_from(role_names[person->role]));
+    enum event_kind kind = person->role == ROLE_GUEST ? EVENT_GUEST_ROLE_SET : EVENT_ROLE_SET;
+    if (is_demoted && !writer_about(import, person, kind, slice_from(role_names[person->role])) &&
+        person->role == ROLE_GUEST)
+        fail(import, "guest", person->login);
     if (has_left && !writer_about(import, person, EVENT_ACCOUNT_DEACTIVATED, slice_of("")))
         fail(import, "deactivation of", person->login);
 }

@@ -135,7 +135,7 @@ describe('import from Slack', () => {
     sent('hi @ola-2 @ola #status-2 (private room)');
     const { accounts } = await operate(cluster, 'GET /api/accounts');
     assert.deepEqual(accounts.filter(one => one.active).map(one => `${one.login} ${one.role}`).sort(),
-      ['here-2 member', 'kari admin', 'ola member', 'ola-2 member', 'per member']);
+      ['guest guest', 'here-2 member', 'kari admin', 'ola member', 'ola-2 member', 'per member']);
   });
 
   test('more bots than can be active keep their messages, and none stays active', async () => {

@@ -113,15 +113,15 @@ describe('the access that an import gives', () => {
   for (const end of ['\n', '\r\n', '\r']) {
     test(`only edited cells outlast a new export, with lines that end in ${JSON.stringify(end)}`, async t => {
       const { stderr, active } = await move(t, table => table.replace('chosen\tmember', 'chosen\tadmin')
-        .replace(/(invited|gone)\tmember\tno/g, '$1\tmember\t' + 'yes').replaceAll('\n', end));
-      assert.deepEqual(active, ['chosen admin', 'demoted member', 'invited member', 'risen admin']);
+        .replace(/(invited|gone)\tguest\tyes/g, '$1\tmember\t' + 'yes').replaceAll('\n', end));
+      assert.deepEqual(active, ['chosen admin', 'demoted member', 'invited member', 'limited guest', 'risen admin']);
       assert.deepEqual(warned(stderr, /the table makes them/), ['chosen', 'invited']);
       assert.deepEqual(warned(stderr, /unlike at the dry run/), ['demoted', 'gone', 'leaver', 'limited', 'risen']);
     });
   }
 
   test('a table of 0.3.0 applies, and a warning names those who get more', async t => {
-    const { stderr, active } = await move(t, table => table.replace(/^((?:[^\t\n]*\t){5}[^\t\n]*).*$/gm, '$1'));
+    const { stderr, active } = await move(t, table => table.replaceAll('\tguest\tyes', '\tmember\tno').replace(/^((?:[^\t\n]*\t){5}[^\t\n]*).*$/gm, '$1'));
     assert.deepEqual(active, ['chosen member', 'demoted admin', 'leaver admin', 'limited member', 'risen member']);
     assert.deepEqual(warned(stderr, /^Warning/), ['demoted', 'leaver', 'limited']);
   });
@@ -131,7 +131,7 @@ describe('the access that an import gives', () => {
     const { report } = dry(writeZip(at('a.zip'), { 'channels.json': [room('C1', 'plans', []), room('C1', 'plans', [], { is_private: true })],
       'users.json': [user('U1', 'partner', { team_id: 'T2', ...admin }), user('U2', 'kari', { team_id: 'T1', is_primary_owner: true }), user('U3', 'ola', { team_id: 'T1' })] }));
     assert.deepEqual(fs.readFileSync(at('people.tsv'), 'utf8').trim().split('\n').slice(1).map(line => line.split('\t').slice(1, 4).join(' ')),
-      ['partner member no', 'kari admin yes', 'ola member yes']);
+      ['partner guest yes', 'kari admin yes', 'ola member yes']);
     assert.equal(report.skipped.room_without_people, 1);
   });
 
