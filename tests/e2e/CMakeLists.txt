@@ -73,7 +73,7 @@ foreach(name admin api backfill bot_talk bots checkpoints cluster_port conforman
         deleting_shapes notices office slack_again slack_channels slack_omissions unread unwell
         new_credentials reserved_names restore_place slack_mistakes unavailable warnings
         backup_restic backup_rounds
-        slack_cursor slack_ts ws_cases years)
+        slack_cursor slack_guests slack_ts ws_cases years)
     livetea_e2e(${name} nodes)
 endforeach()
 set_property(TEST e2e.ws_cases APPEND PROPERTY ENVIRONMENT "LIVETEA_ECHO_SERVER=$<TARGET_FILE:echo_server>")
@@ -104,6 +104,7 @@ set_property(TEST e2e.rejoin APPEND PROPERTY ENVIRONMENT "LIVETEA_POWER_LOSS=$<T
 livetea_e2e(cluster_page browser)
 livetea_e2e(tutorial browser)
 livetea_e2e(switches browser)
+livetea_e2e(guest_pages browser)
 livetea_e2e(api_examples nodes)
 livetea_e2e(demo nodes)
 livetea_e2e(small_files nodes)

@@ -186,6 +186,24 @@ async function switches(tabs, company) {
   await pictures(tabs, 'crowd', `${url}/lobby`, write('@channel lunch?'), click('#send'), shows('.ask'));
 }
 
+async function guests(tabs, company) {
+  const { url } = company.node, own = [];
+  company.tokens.gina = await addPerson(company.cluster, 'gina', { name: 'Gina Rossi', role: 'guest' });
+  for (const size of [desk, phone]) own.push(await company.signIn(browser, 'gina', size));
+  await pictures(tabs, 'guest-invite', `${url}/-/admin?show=invitations`);
+  await pictures(tabs, 'guest-waiting', `${url}/-/admin`);
+  await pictures(own, 'as-guest-home', url);
+  await company.ask('kari', 'POST /api/rooms', { name: 'cafe-rossi', members: ['gina', 'maja'] });
+  const { number } = await company.ask('gina', 'POST /api/rooms/cafe-rossi/messages', { text: 'Can you deliver on Friday?' });
+  await company.say('kari', 'cafe-rossi', 'Yes, before noon.');
+  await pictures(tabs, 'guest-room', `${url}/cafe-rossi`);
+  await pictures(tabs, 'guest-thread', `${url}/cafe-rossi/thread/${number}`);
+  await pictures(tabs, 'guest-members', `${url}/cafe-rossi/members`);
+  await pictures(own, 'as-guest-room', `${url}/cafe-rossi`, click('#menu-button'));
+  await pictures(own, 'as-guest-leaving', `${url}/cafe-rossi`, click('#menu-button'), click('#leave-form button'), shows('.ask'));
+  for (const tab of own) await tab.context.close();
+}
+
 async function alerts(tabs, company) {
   const folder = new URL('../fixtures/hooks/', import.meta.url);
   for (const name of fs.readdirSync(folder).filter(file => file.endsWith('.json')).reverse()) {
@@ -231,6 +249,8 @@ try {
   if (wants('later', 'later-form', 'later-marks', 'later-menu')) await later(tabs, company);
   await ownMenu(tabs, company);
   if (wants('announcement', 'switches', 'groups', 'crowd')) await switches(tabs, company);
+  if (wants('guest-invite', 'guest-waiting', 'guest-room', 'guest-thread', 'guest-members', 'as-guest-home', 'as-guest-room', 'as-guest-leaving'))
+    await guests(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);
   if (needsCluster) await outages(tabs, company);

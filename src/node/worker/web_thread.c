@@ -111,16 +111,18 @@ static void take_report(struct web_thread *thread, struct report *report)
     if (thread->number == 0) reminders_look(thread);
 }
 
-/* Has somebody another name or picture? A name also ceases to mean somebody who is deactivated. */
+/* Has somebody another name, picture or role? A name also ceases to mean somebody who is
+ * deactivated. */
 static bool has_new_look(const struct accounts *before, const struct accounts *after,
                          const struct id_list *changed)
 {
     for (size_t i = 0; i < changed->count; i++) {
         const struct account *was = accounts_find(before, &changed->ids[i]);
         const struct account *is = accounts_find(after, &changed->ids[i]);
-        if (was != NULL && (!slice_equal(account_name(was), account_name(is)) ||
-                            (is != NULL && (is->picture_number != was->picture_number ||
-                                            is->is_active != was->is_active))))
+        if (was != NULL &&
+            (!slice_equal(account_name(was), account_name(is)) ||
+             (is != NULL && (is->picture_number != was->picture_number || is->role != was->role ||
+                             is->is_active != was->is_active))))
             return true;
     }
     return false;
