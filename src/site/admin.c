@@ -377,7 +377,9 @@ static void mention_bots(struct form_page *page)
 static bool on_success(struct form_page *page)
 {
     const struct task *task = page->task;
-    if (task->action == &action_deactivate) mention_bots(page);
+    bool is_demoted =
+        task->action == &action_set_role && slice_is(task_field(task, "role"), "guest");
+    if (is_demoted || task->action == &action_deactivate) mention_bots(page);
     if (task->action == &action_add_bot) {
         page->view.secret = buf_slice(&task->token);
         buf_printf(&page->text, "The token of %s", task->name);
