@@ -257,6 +257,7 @@ static bool plan_linking(struct task *task, const struct account *known)
 static bool plan_relinking(struct task *task, const struct account *account, uint64_t proof,
                            const struct account *known)
 {
+    act_as(task, &account->id);
     if (known != NULL && known != account)
         return refuse(task, "Another account here is linked to that one already. Ask an "
                             "administrator to erase it, or open your link and choose a password.");
@@ -264,7 +265,6 @@ static bool plan_relinking(struct task *task, const struct account *account, uin
         return refuse(task,
                       "Open your link again, and enter the code from your authenticator app.");
     if (has_lost_cover(task, account)) return refuse(task, let_in_no_access);
-    act_as(task, &account->id);
     task->proof = proof;
     add_identity(task);
     return true;
@@ -282,10 +282,10 @@ static bool invites_other_role(struct task *task, const struct account *account)
 
 static bool plan_returning(struct task *task, const struct account *account)
 {
+    act_as(task, &account->id);
     if (!account->is_active) return task_reject(task, CHAT_DEACTIVATED);
     if (task->outsider.way == WAY_PROXY && account->proof_number != 0)
         return refuse(task, "Your account has a sign-in of its own. Please use that.");
-    act_as(task, &account->id);
     bool is_out = has_lost_cover(task, account);
     bool is_news = account->credentials_count > 0 ||
                    (task->tables.format >= FORMAT_REFUSALS && account->refusal_number == 0);

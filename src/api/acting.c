@@ -84,6 +84,7 @@ void acting_start(struct request_context *ctx, const struct http_request *reques
 {
     struct task_client client = {.caller = &ctx->caller,
                                  .conn = &ctx->conn,
+                                 .address = ctx->address,
                                  .services = ctx->api->services,
                                  .known = http_cookie_get(request, COOKIE_KNOWN)};
     if (task->action != NULL && task->action->has_password)

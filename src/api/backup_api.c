@@ -220,6 +220,7 @@ void handle_backup(struct request_context *ctx, const struct http_request *reque
         take_report(ctx, request);
         return;
     }
+    ctx->continues_copy = portion.is_markers || portion.from > 0;
     if (portion.is_markers) {
         give_markers(ctx, (size_t)portion.bucket);
         return;

@@ -6,6 +6,8 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
+#include "base/text.h"
+#include "node/security_log.h"
 #include "node/worker/history.h"
 
 enum { HEADERS_MAX = 16 * 1024 };
@@ -27,6 +29,8 @@ struct request_context *context_new(struct api *api, struct conn *conn,
                                     .headers.max = HEADERS_MAX,
                                     .json.max = JSON_TEXT_MAX,
                                     .started_ns = clock_ns()};
+    text_copy(ctx->address, sizeof ctx->address, conn_ip(conn));
+    ctx->has_authorization = http_header_is_there(request, "Authorization");
     conn_set_user(conn, ctx);
     return ctx;
 }
@@ -41,12 +45,32 @@ static void count(struct web_counters *counters, const struct request_context *c
     web_counters_add_requests(counters, &one);
 }
 
+/* A new node gets the whole chat, too. A client that has not said who it is counts as refused only
+ * at a link: every command begins with such a request, to get a nonce. */
+static void log_access(const struct request_context *ctx, int status)
+{
+    enum web_route route = ctx->route;
+    bool copies = route == ROUTE_API_EVENTS || route == ROUTE_ANY_FILE || route == ROUTE_MEMBERS ||
+                  route == ROUTE_JOIN_TOKENS || (route == ROUTE_BACKUP && context_is_read(ctx));
+    bool is_named = ctx->has_authorization || ctx->caller.principal.kind == PRINCIPAL_ACCOUNT;
+    struct security_line line = {status < 300 ? "copy" : "refused", NULL, &ctx->caller.principal,
+                                 ctx->address, ctx->continues_copy || route == ROUTE_ANY_FILE};
+    if (copies && status < 300) line.result = "ok";
+    if (is_named && status == 401) line.result = "unauthorized";
+    if (is_named && status == 403) line.result = "forbidden";
+    if (status == 410 && (route == ROUTE_JOIN || route == ROUTE_RESET)) line.result = "dead_link";
+    if (line.result == NULL) return;
+    security_log(line, "method=%s route=%s", http_method_names[ctx->method],
+                 web_route_pattern(route));
+}
+
 /* Sends the response, if there is one. Returns the connection. */
 static struct conn *finish(struct request_context *ctx, int status,
                            const struct http_response *response)
 {
     struct conn *conn = ctx->conn;
     count(&ctx->thread->counters, ctx, status);
+    log_access(ctx, status);
     if (conn != NULL) conn_set_user(conn, NULL);
     if (conn != NULL && response != NULL) http_respond(conn, response);
     accounts_unref(ctx->accounts);

@@ -147,6 +147,7 @@ static void respond(struct history *history, struct outcome outcome)
     if (outcome.status != 0) {
         outcome_respond(history->ctx, &outcome);
     } else {
+        history->ctx->continues_copy = history->query.after > 0 || history->count == 0;
         /* A full response has read one event more than it has. */
         buf_printf(&history->ctx->headers, "Livetea-After: %" PRIu64 "\r\n",
                    history->seen - history->has_more);

@@ -15,18 +15,29 @@ struct call {
     struct json *changes;
 };
 
-static void respond(struct request_context *ctx, struct slice text)
+static void on_named(void *owner, const struct command *command, const struct outcome *outcome)
 {
-    shared_add_json(context_begin_json(ctx), text, ctx->thread->config);
-    context_end_json(ctx, 200);
+    (void)command;
+    (void)outcome; /* the settings are changed even if the audit log cannot name them */
+    context_end_json(owner, 200);
 }
 
 static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
+    struct request_context *ctx = owner;
+    char *names = ctx->data;
+    struct submission named = {.command = {.kind = EVENT_SETTINGS_NAMED, .text = slice_from(names)},
+                               .has_id = true,
+                               .on_outcome = on_named,
+                               .owner = ctx};
+    command_id_own(&named.command.id, &command->id, &command->sender_id, slice_of(""));
+    struct slice text = slice_skip(command->text, slice_find(command->text, ' ') + 1);
+    shared_add_json(context_begin_json(ctx), text, ctx->thread->config);
     if (outcome->status != 0)
-        outcome_respond(owner, outcome);
+        outcome_respond(ctx, outcome);
     else
-        respond(owner, slice_skip(command->text, slice_find(command->text, ' ') + 1));
+        submit(ctx->thread, &ctx->caller.principal, NULL, &named);
+    mem_free(names);
 }
 
 static void change(const struct call *call, uint64_t number, struct slice old)
@@ -48,6 +59,11 @@ static void change(const struct call *call, uint64_t number, struct slice old)
         rejection_respond(ctx, CHAT_NOT_YET);
         return;
     }
+    struct slice name;
+    LOCAL_BUF(names, CHAT_TEXT_MAX);
+    for (void *walk = NULL; json_member(call->changes, &walk, &name) != NULL;)
+        buf_printf(&names, "%s%.*s", names.len == 0 ? "" : ", ", (int)name.len, name.at);
+    ctx->data = mem_string(names.at, names.len);
     struct command command = {.kind = EVENT_SETTINGS_SHARED, .text = buf_slice(&body)};
     submit(ctx->thread, &ctx->caller.principal, NULL,
            &(struct submission){.command = command, .on_outcome = on_outcome, .owner = ctx});
@@ -68,10 +84,11 @@ static void on_barrier(void *owner, int status)
         event_reader_end(reader);
     }
     context_update(ctx);
+    shared_add_json(context_begin_json(ctx), buf_slice(&old), ctx->thread->config);
     if (rv != 0 || status == ERR_BUSY)
         rejection_respond(ctx, CHAT_BUSY);
     else if (context_is_read(ctx)) /* without a majority, as far as this node has them */
-        respond(ctx, buf_slice(&old));
+        context_end_json(ctx, 200);
     else if (status != 0)
         rejection_respond(ctx, CHAT_NO_LEADER);
     else

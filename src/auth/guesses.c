@@ -12,6 +12,7 @@ void guesses_init(struct guesses *guesses)
     rate_init(&guesses->rates[GUESS_LOGIN], 30, 15 * MINUTE_MS);
     rate_init(&guesses->rates[GUESS_LAST_TRIES], 2, 15 * MINUTE_MS);
     rate_init(&guesses->codes, 10, 150 * MINUTE_MS);
+    rate_init(&guesses->typos, 9, 9 * 24 * 60 * MINUTE_MS);
 }
 
 void guesses_close(struct guesses *guesses)
@@ -19,6 +20,7 @@ void guesses_close(struct guesses *guesses)
     for (size_t i = 0; i < GUESS_LIMITS; i++)
         rate_close(&guesses->rates[i]);
     rate_close(&guesses->codes);
+    rate_close(&guesses->typos);
     uv_mutex_destroy(&guesses->mutex);
 }
 
@@ -75,12 +77,13 @@ void guesses_refund(struct guesses *guesses, struct guess *guess)
 }
 
 uint32_t guesses_count_code(struct guesses *guesses, uint64_t factor, bool is_right,
-                            uint64_t now_ms)
+                            uint64_t now_ms, bool *must_report)
 {
     struct sender_id key = key_of(slice_of(""), slice_make(&factor, sizeof factor));
     uv_mutex_lock(&guesses->mutex);
     uint32_t wait_ms = is_right ? rate_wait(&guesses->codes, &key, now_ms, false)
                                 : rate_take(&guesses->codes, &key, now_ms);
+    *must_report = wait_ms == 0 && !is_right && rate_take(&guesses->typos, &key, now_ms) > 0;
     uv_mutex_unlock(&guesses->mutex);
     return wait_ms;
 }

@@ -10,7 +10,8 @@
  * allowance to itself. A login that does not exist is counted like any other.
  *
  * Wrong one-time codes have a firm limit for each account: 10 at once, then one every 15 minutes.
- * Only somebody who has the password or a reset link gets that far.
+ * Only somebody who has the password or a reset link gets that far. The tenth one is reported.
+ * Only one a day is forgotten for that, so somebody who stays under the limit is reported too.
  *
  * Memory is bounded, because only attempts that get a place on the job thread are counted.
  * Any thread.
@@ -25,7 +26,7 @@ enum guess_limit { GUESS_ADDRESS, GUESS_PAIR, GUESS_LOGIN, GUESS_LAST_TRIES, GUE
 struct guesses {
     uv_mutex_t mutex;
     struct rate rates[GUESS_LIMITS];
-    struct rate codes;
+    struct rate codes, typos;
 };
 
 struct guess { /* one attempt */
@@ -48,6 +49,7 @@ uint32_t guesses_count(struct guesses *guesses, struct guess *guess, const struc
 /* The attempt did not fail. */
 void guesses_refund(struct guesses *guesses, struct guess *guess);
 /* Counts the code if it is wrong, and returns 0. Over the limit it returns the time to wait in ms,
- * also for a right code. `factor` is the number of the account's second factor. */
+ * also for a right code. `factor` is the number of the account's second factor. Sets
+ * `must_report` for a wrong code that is one too many to be a typo. */
 uint32_t guesses_count_code(struct guesses *guesses, uint64_t factor, bool is_right,
-                            uint64_t now_ms);
+                            uint64_t now_ms, bool *must_report);

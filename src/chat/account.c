@@ -353,6 +353,7 @@ static void set_times_back(struct account *account, const struct event *event)
     /* A bot's time is part of the ids of its direct conversations. */
     if (account->created_ms > now_ms && !account_is_bot(account)) account->created_ms = since_ms;
     if (account->signed_in_ms > now_ms) account->signed_in_ms = since_ms;
+    if (account->guessed_ms > now_ms) account->guessed_ms = now_ms;
     /* A reset must stay later than the links that it has ended. */
     if (account->reset_ms > now_ms) account->reset_ms = now_ms;
     /* A used code stays used, unless that would lock the person out for over a day. */

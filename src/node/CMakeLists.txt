@@ -1,7 +1,7 @@
 livetea_layer(node
     SOURCES
         fatal.c files_thread.c health.c job_thread.c loop.c loop_delay.c readiness.c report.c
-        search_thread.c sign_in_services.c
+        search_thread.c security_log.c sign_in_services.c
         store_thread.c domain/access_log.c domain/saved_times.c
         domain/disk_space.c domain/domain_thread.c domain/event_waits.c domain/markers_keeper.c
         domain/bot_scan.c domain/follower.c domain/projector.c domain/refused_bots.c

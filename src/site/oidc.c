@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "node/security_log.h"
 #include "node/sign_in_services.h"
 #include "site/form_page.h"
 
@@ -73,6 +74,9 @@ static void trip_free(struct trip *trip)
 
 static void fail(struct trip *trip, int status, const char *message)
 {
+    const struct request_context *ctx = trip->page->ctx;
+    struct security_line line = {"sign_in", "failed", &(struct principal){0}, ctx->address, false};
+    if (ctx->route == ROUTE_OIDC && status != 200) security_log(line, "way=provider");
     form_page_fail(trip->page, status, message);
     trip_free(trip);
 }

@@ -32,6 +32,7 @@ struct settings_page {
     struct slice status;
     uint64_t status_s; /* until it expires, or 0 */
     struct html picture;
+    struct html guessed_when; /* empty unless somebody has guessed codes lately */
     const char *token_note;
     struct settings_session *sessions;
     struct settings_reset *resets;
@@ -193,6 +194,8 @@ static void show(struct form_page *page)
     if (slice_is(done, "password")) view.f.notice = slice_of("Your password is changed.");
     if (slice_is(done, "link")) view.f.notice = slice_of("Your account is linked.");
     fill_resets(page, &view, account);
+    if (clock_wall_ms() - account->guessed_ms < SESSION_MS)
+        view.guessed_when.text = form_page_when(page, account->guessed_ms);
     if (token != NULL) view.token_when.text = form_page_when(page, token->made_ms);
     if (!view.has_password) view.token_note = " It works for 7 days after each time you sign in.";
     if (!view.has_password && account->role == ROLE_ADMIN &&

@@ -1,6 +1,19 @@
 #include "store/audit.h"
 
+#include "base/text.h"
 #include "store/read_all.h"
+
+static int read_names(struct audit_entry *entry, struct event_reader *reader, struct event event)
+{
+    struct command_id id;
+    uint64_t number;
+    command_id_own(&id, &event.id, &event.sender_id, slice_of(""));
+    int rv = event_reader_command(reader, &id, &number);
+    if (rv == 0) rv = event_reader_get(reader, number, &event, NULL);
+    if (rv == 0 && event.kind == EVENT_SETTINGS_NAMED)
+        text_copy(entry->settings, sizeof entry->settings, event.body);
+    return rv == ERR_NOT_FOUND ? 0 : rv;
+}
 
 int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uint64_t number)
 {
@@ -18,6 +31,7 @@ int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uin
                                   .role = kind == EVENT_INVITATION_MADE ? body.credential.role
                                                                         : body.role,
                                   .rule = body.rule,
+                                  .inviter = body.inviter,
                                   .way = body.credential.way};
     memcpy(entry->client, body.credential.client, sizeof entry->client);
     if (event.room.len > 0) memcpy(entry->room, event.room.at, event.room.len);
@@ -25,6 +39,7 @@ int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uin
         (void)slice_to_bytes(event.body, &entry->account, sizeof entry->account);
     if (kind == EVENT_RETENTION_SET || kind == EVENT_ROOM_RETENTION_SET)
         (void)retention_read(&entry->retention_s, event.body);
+    if (kind == EVENT_SETTINGS_SHARED) return read_names(entry, reader, event);
     if (kind != EVENT_MESSAGE_REMOVED) return 0;
     rv = event_reader_get(reader, event.about, &message, NULL);
     if (rv == 0) entry->account = message.sender_id;

@@ -1,5 +1,8 @@
 /* The entries of the audit log, which say who did what. projections/audit.h knows which events are
  * listed. An entry has no text or title that people wrote, except a public room's name.
+ *
+ * A settings_shared has secrets, and is erased by the next one. So a settings_named follows it with
+ * the names of the changed settings. Its id is the command_id_own of the settings_shared.
  */
 #pragma once
 #include "chat/account.h"
@@ -18,6 +21,8 @@ struct audit_entry {
     enum sign_in_rule rule;      /* of EVENT_SIGN_IN_RULE_SET */
     enum sign_in_way way;        /* of EVENT_SESSION_BEGAN */
     char client[CLIENT_MAX + 1]; /* the same; empty after an import, and `way` is unknown then */
+    struct sender_id inviter;    /* of somebody who has joined by a link, or zeros */
+    char settings[1024];         /* the names for EVENT_SETTINGS_SHARED, or empty if unknown */
 };
 
 /* Describes the event with this number. The caller checks who may see that. Returns 0 or an error

@@ -256,6 +256,7 @@ static void add_details(struct buf *out, const struct audit_entry *entry)
     if (entry->room[0] != '\0') add_room(out, entry);
     if (entry->client[0] != '\0') buf_printf(out, " %s (%s)", ways[entry->way], entry->client);
     if (entry->kind == EVENT_SIGN_IN_RULE_SET) buf_add(out, slice_from(rule_names[entry->rule]));
+    if (entry->settings[0] != '\0') buf_printf(out, ": %s", entry->settings);
     if (is_for_room) buf_add(out, slice_of(" to keep messages "));
     if (is_for_room && entry->retention_s == RETENTION_DEFAULT)
         buf_add(out, slice_of("as long as the chat"));
@@ -277,4 +278,7 @@ void list_add_sentence(struct buf *out, const struct accounts *accounts,
                                      : list_login(accounts, &entry->account));
     buf_add(out, words);
     add_details(out, entry);
+    if (accounts_find(accounts, &entry->inviter) == NULL) return;
+    buf_add(out, slice_of(", invited by "));
+    buf_add(out, list_login(accounts, &entry->inviter));
 }

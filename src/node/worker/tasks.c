@@ -1,13 +1,19 @@
 #include "node/worker/tasks.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
+
 #include "actions/actions.h"
 #include "auth/authenticate.h"
 #include "auth/password.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "node/security_log.h"
 #include "node/sign_in_services.h"
 #include "node/worker/submit.h"
+
+enum { REPORT_EVERY_MS = 60 * 60 * 1000 }; /* while somebody guesses an account's codes */
 
 struct run { /* a task that is under way */
     struct task *task;
@@ -45,7 +51,7 @@ static bool has_left(const struct run *run)
 
 static struct slice address_of(const struct run *run)
 {
-    return run->client.conn == NULL || has_left(run) ? slice_of("") : conn_ip(*run->client.conn);
+    return slice_from(run->client.address == NULL ? "" : run->client.address);
 }
 
 /* Fails the task and returns false unless a barrier has found that this node has all events. With
@@ -63,6 +69,28 @@ static void release_place(struct run *run)
     run->has_place = false;
 }
 
+/* A "check" of a password or a link opens no session. Only wrong passwords and codes have the
+ * account's login, as their warnings do. */
+static void log_attempt(const struct run *run)
+{
+    const struct task *task = run->task;
+    const struct action *action = task->action;
+    const struct account *account = accounts_find(run->thread->accounts, &task->account);
+    struct principal who = account == NULL ? (struct principal){0} : principal_of(account);
+    bool signs_in = action->access == ACTION_ANYBODY && action != &action_check_reset_link;
+    const char *result = task->outcome.status == 0 ? "ok" : task->outcome.code;
+    const char *way = action == &action_join ? "invitation" : "reset_link";
+    if (task->steps[0].kind == EVENT_PROVIDER_REFUSED) result = "forbidden";
+    if (action == &action_sign_in || action->access != ACTION_ANYBODY) way = "password";
+    if (action == &action_let_in) way = way_names[task->outsider.way];
+    bool has_link = action == &action_let_in && task_field(task, "link").len > 0;
+    bool has_login = account != NULL && (run->is_wrong || strcmp(result, "wrong_code") == 0);
+    security_log((struct security_line){signs_in ? "sign_in" : "check", result, &who,
+                                        run->client.address, false},
+                 "way=%s%s%s%s%s", way, has_link ? "+link" : "", task->factor != 0 ? "+code" : "",
+                 has_login ? " login=" : "", has_login ? account->login : "");
+}
+
 static void finish(void *owner)
 {
     struct run *run = owner;
@@ -72,6 +100,8 @@ static void finish(void *owner)
     if (!is_guess && run->client.services != NULL)
         guesses_refund(&run->client.services->guesses, &run->guess);
     release_place(run);
+    if (task->action->access == ACTION_ANYBODY || task->must_check) log_attempt(run);
+    if (status == 403 && run->client.caller == NULL) security_log_socket(&task->actor);
     run->on_done(task);
     task_free(task);
     crypto_forget(run, sizeof *run);
@@ -213,6 +243,18 @@ static bool slow_down(struct task *task, uint32_t wait_ms)
     return false;
 }
 
+/* If this fails, the next wrong code tries again. */
+static void report_guessing(struct web_thread *thread, const struct account *account)
+{
+    struct principal owner = principal_of(account);
+    if (llabs(clock_wall_ms() - account->guessed_ms) < REPORT_EVERY_MS) return;
+    LOCAL_BUF(body, ACCOUNT_BODY_MAX);
+    buf_printf(&body, "%" PRId64, clock_wall_ms());
+    struct command command = {
+        .kind = EVENT_CODES_GUESSED, .account = account->id, .text = buf_slice(&body)};
+    submit(thread, &owner, NULL, &(struct submission){.command = command});
+}
+
 static bool check_code(struct run *run)
 {
     struct task *task = run->task;
@@ -221,12 +263,14 @@ static bool check_code(struct run *run)
     if (task_field(task, "code").len == 0)
         return task_fail(task, status, "needs_code", "code",
                          "This account also needs the code from its authenticator app.");
+    bool must_report;
     uint32_t wait_ms = guesses_count_code(&run->client.services->guesses, task->factor,
-                                          task->has_right_code, clock_ms());
+                                          task->has_right_code, clock_ms(), &must_report);
     if (wait_ms > 0) return slow_down(task, wait_ms);
     if (task->has_right_code) return true;
     const struct account *account = accounts_find(run->thread->accounts, &task->account);
     log_warn("wrong code", "login=%s address=%.*s", account->login, (int)address.len, address.at);
+    if (must_report) report_guessing(run->thread, account);
     return task_fail(task, status, "wrong_code", "code", "The code is wrong, or too old.");
 }
 
@@ -373,6 +417,9 @@ void tasks_start(struct web_thread *thread, struct task *task, const struct task
 {
     struct run *run = mem_new(sizeof *run);
     *run = (struct run){.task = task, .thread = thread, .client = *client, .on_done = on_done};
+    /* A sign-in is not about the person whose session the browser still has. */
+    if (task->action->access == ACTION_ANYBODY && task->outsider.proof == 0)
+        task->account = (struct sender_id){{0}};
     bool is_admitted = task->outcome.status == 0 && task_check(task) &&
                        (!task->action->has_password || admit_password(run));
     if (!is_admitted)

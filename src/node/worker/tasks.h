@@ -19,6 +19,7 @@ struct sign_in_services;
 struct task_client { /* of an HTTP request; the pointers must stay valid until the task is done */
     const struct caller *caller; /* may lose access while the task waits */
     struct conn *const *conn;    /* points to NULL after the client has left */
+    const char *address;         /* stays after that */
     struct sign_in_services *services;
     struct slice known; /* the cookie of a browser that has signed in before; read at the start */
     const char *needs_tls; /* why its connection may not carry passwords, or NULL */
