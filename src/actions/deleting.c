@@ -5,6 +5,7 @@
 
 #include "actions/actions.h"
 #include "base/text.h"
+#include "chat/all_rooms.h"
 
 enum { EXCEPTIONS_MAX = 10, TEXT_MAX = 1024 + EXCEPTIONS_MAX * (ROOM_MAX + 32) };
 

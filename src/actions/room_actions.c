@@ -189,7 +189,7 @@ void plan_default_rooms(struct task *task, enum event_kind kind)
     struct id_list person = {.count = 1, .ids = {task->account}};
     const struct room_card *card;
     size_t count = 0;
-    for (size_t place = 0; (card = catalog_next(task->tables.catalog, &place)) != NULL;) {
+    for (size_t place = 0; (card = catalog_next_for(task->tables.catalog, NULL, &place)) != NULL;) {
         if (!card->state.is_default || count++ >= DEFAULT_ROOMS_MAX) continue;
         struct task_step *step = add_people(task, kind, card->key, &person);
         step->is_optional = kind == EVENT_MEMBERS_ADDED;
@@ -295,7 +295,8 @@ static void plan_direct(struct task *task)
 static const struct room_card *take_room(struct task *task)
 {
     if (!task_take_room(task)) return NULL;
-    const struct room_card *card = catalog_find(task->tables.catalog, task->room);
+    const struct account *reader = principal_reader(task->tables.accounts, &task->actor);
+    const struct room_card *card = catalog_find_for(task->tables.catalog, reader, task->room);
     if (card == NULL) task_reject(task, CHAT_NO_ROOM);
     return card;
 }
@@ -380,8 +381,9 @@ static void plan_add_successor(struct task *task)
         task_fail(task, 403, "forbidden", NULL, "This needs the cluster's secret.");
         return;
     }
+    const struct account *reader = principal_reader(task->tables.accounts, &task->actor);
     for (const struct room_card *card;
-         (card = catalog_next(task->tables.catalog, &place)) != NULL;) {
+         (card = catalog_next_for(task->tables.catalog, reader, &place)) != NULL;) {
         if ((!slice_equal(card->key, typed) && !slice_equal(card->name, typed)) ||
             !room_is_deserted(task->tables.accounts, card))
             continue;

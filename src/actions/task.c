@@ -70,7 +70,8 @@ static bool check_lapsed_role(struct task *task)
     for (size_t i = 0; i < task->steps_count; i++) {
         const struct task_step *step = &task->steps[i];
         if (!is_management_kind(step->kind)) continue;
-        const struct room_card *card = catalog_find(task->tables.catalog, step->room);
+        struct room_id room = room_id_of(step->room);
+        const struct room_card *card = catalog_find_id(task->tables.catalog, &room);
         struct command command = {
             .kind = step->kind, .sender_id = task->actor.id, .text = step->body.text};
         if (card != NULL && room_needs_admin(accounts, card, &command))

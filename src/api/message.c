@@ -27,8 +27,8 @@ void handle_message(struct request_context *ctx, const struct http_request *requ
         access_is_old(ctx))
         return;
     if (ctx->room == NULL) {
-        bool is_private = room_access_refusal(ctx->accounts, ctx->match.values[0]) == CHAT_NO_ROOM;
-        rejection_respond(ctx, is_private ? CHAT_NO_ROOM : CHAT_NO_MESSAGE);
+        bool is_hidden = room_access_refusal(ctx->accounts, ctx->match.values[0]) == CHAT_NO_ROOM;
+        rejection_respond(ctx, is_hidden ? CHAT_NO_ROOM : CHAT_NO_MESSAGE);
         return;
     }
     messages_respond(ctx, &(struct api_query){.is_single = true,

@@ -208,9 +208,11 @@ static bool find_room(struct request_context *ctx, const struct route *route)
     room_access_unref(ctx->room);
     ctx->room = web_thread_room(ctx->thread, principal, typed);
     if (ctx->has_waited || !accounts_enabled(ctx->accounts)) return true;
-    if (ctx->room == NULL) return !ctx->caller.has_credential || !room_is_private(typed);
+    if (ctx->room == NULL)
+        return !ctx->caller.has_credential ||
+               room_access_refusal(ctx->accounts, typed) != CHAT_NO_ROOM;
     return principal->kind != PRINCIPAL_ACCOUNT ||
-           catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL;
+           room_access_card(ctx->room, ctx->catalog) != NULL;
 }
 
 /* Most tools do not report the error. The path has a token, so it is not logged. */

@@ -4,9 +4,10 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/all_rooms.h"
 #include "chat/changes.h"
-#include "chat/chat.h"
 #include "chat/file_names.h"
+#include "chat/permissions.h"
 
 enum { INSERTS_MAX = 16 }; /* more new entries are sorted in instead */
 
@@ -267,20 +268,49 @@ const struct room_card *catalog_find_slack(const struct catalog *catalog, struct
     return NULL;
 }
 
+/* ---- for one reader ---- */
+
+static const struct room_card *if_seen(const struct account *reader, const struct room_card *card)
+{
+    bool is_seen = card != NULL && reader_sees_id(reader, &card->id, room_is_private(card->key));
+    return is_seen ? card : NULL;
+}
+
+const struct room_card *catalog_find_for(const struct catalog *catalog,
+                                         const struct account *reader, struct slice name)
+{
+    return if_seen(reader, catalog_find(catalog, name));
+}
+
+const struct room_card *catalog_find_slack_for(const struct catalog *catalog,
+                                               const struct account *reader, struct slice id)
+{
+    return if_seen(reader, catalog_find_slack(catalog, id));
+}
+
+const struct room_card *catalog_next_for(const struct catalog *catalog,
+                                         const struct account *reader, size_t *place)
+{
+    for (const struct room_card *card; (card = catalog_next(catalog, place)) != NULL;)
+        if (if_seen(reader, card) != NULL) return card;
+    return NULL;
+}
+
 const struct room_card *catalog_find_typed(const struct catalog *catalog,
-                                           const struct account *account, struct slice typed,
+                                           const struct account *reader, struct slice typed,
                                            bool *is_ambiguous)
 {
     const struct room_card *found = NULL;
     LOCAL_BUF(wanted, ROOM_FOLDED_MAX);
     LOCAL_BUF(title, ROOM_FOLDED_MAX);
     slice_take(&typed, "#");
-    if (room_name_add(&wanted, typed)) found = catalog_find(catalog, buf_slice(&wanted));
+    if (room_name_add(&wanted, typed))
+        found = catalog_find_for(catalog, reader, buf_slice(&wanted));
     size_t count = found != NULL;
     buf_reset(&wanted);
     room_name_fold(&wanted, typed);
-    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
-        const struct room_card *card = catalog_find_id(catalog, &account->memberships[i].room);
+    for (size_t i = 0; reader != NULL && i < reader->memberships_count; i++) {
+        const struct room_card *card = catalog_find_id(catalog, &reader->memberships[i].room);
         if (card == NULL || card->name.len == 0 || !room_is_private(card->key)) continue;
         buf_reset(&title);
         room_name_fold(&title, card->name);

@@ -1,8 +1,8 @@
 /* The table of all rooms of a cluster with accounts, for threads that do not have the chat.
  *
  * Names and states are exact: the chat updates the table with each event that changes them. Counts
- * and last messages may be a second old. It has private rooms too, so whatever is shown from it
- * needs the read check (permissions.h).
+ * and last messages may be a second old. Functions that take a reader (permissions.h) treat the
+ * rooms that are hidden from that reader as missing.
  *
  * Like the table of accounts it is counted, and immutable once another thread has it. NULL is an
  * empty table. Pure.
@@ -47,20 +47,21 @@ void catalog_update(struct catalog **catalog, const struct chat_room *stale);
 /* Rises with each update. */
 uint64_t catalog_version(const struct catalog *catalog);
 
-/* Finds a room by its key or one of its aliases. Both return NULL if there is no such room. */
-const struct room_card *catalog_find(const struct catalog *catalog, struct slice name);
+/* Checks no access, so the id must have passed the check, as a membership's has. */
 const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id);
+/* Finds a room by its key or one of its aliases, or returns NULL. */
+const struct room_card *catalog_find_for(const struct catalog *catalog,
+                                         const struct account *reader, struct slice name);
 /* Finds the room that had this id in Slack, or returns NULL. It looks at every room. */
-const struct room_card *catalog_find_slack(const struct catalog *catalog, struct slice id);
+const struct room_card *catalog_find_slack_for(const struct catalog *catalog,
+                                               const struct account *reader, struct slice id);
 /* Returns each room once, in no order, and then NULL. `place` is 0 before the first call. */
-const struct room_card *catalog_next(const struct catalog *catalog, size_t *place);
-/* The same for the rooms that have got a new card after that version. */
-const struct room_card *catalog_next_after(const struct catalog *catalog, size_t *place,
-                                           uint64_t version);
-/* Finds a public room, or else a private one of this account, by a name as somebody typed it.
+const struct room_card *catalog_next_for(const struct catalog *catalog,
+                                         const struct account *reader, size_t *place);
+/* Finds a public room, or else a private one of the reader, by a name as somebody typed it.
  * Sets `is_ambiguous`, unless it is NULL, if several have the name. */
 const struct room_card *catalog_find_typed(const struct catalog *catalog,
-                                           const struct account *account, struct slice typed,
+                                           const struct account *reader, struct slice typed,
                                            bool *is_ambiguous);
 
 struct accounts;
@@ -70,3 +71,5 @@ void card_add_title(struct buf *out, const struct room_card *card, const struct 
                     const struct sender_id *reader);
 /* The name of the last message's sender. */
 struct slice card_last_author(const struct room_card *card, const struct accounts *accounts);
+
+#include "chat/all_rooms.h"

@@ -32,6 +32,5 @@ enum chat_rejection deletion_judge(const struct chat *chat, const struct chat_ro
     if (room == NULL || room->is_deleted) return CHAT_NO_ROOM;
     if (command->kind == EVENT_MESSAGES_EXPIRED) return judge_expiry(chat, room, command);
     if (!account_is_person(sender)) return CHAT_ACCEPTED;
-    struct principal principal = principal_of(sender);
-    return may_read_room(chat->accounts, &principal, command->room) ? CHAT_ACCEPTED : CHAT_NO_ROOM;
+    return reader_sees_room(sender, command->room) ? CHAT_ACCEPTED : CHAT_NO_ROOM;
 }

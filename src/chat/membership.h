@@ -2,7 +2,7 @@
  *
  * Memberships are part of the account (account.h). So every thread gets a change of access with the
  * table of accounts, before any later message. A private room is open to its members only. For a
- * public room, a membership only puts it into the person's sidebar. Pure.
+ * public room, a membership puts it into the person's sidebar, and opens it to a guest. Pure.
  */
 #pragma once
 #include "base/buf.h"

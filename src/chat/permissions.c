@@ -23,22 +23,47 @@ struct principal principal_of(const struct account *account)
     struct principal principal = {.kind = PRINCIPAL_ACCOUNT,
                                   .id = account->id,
                                   .name_len = (uint8_t)name.len,
-                                  .is_admin = account->role == ROLE_ADMIN};
+                                  .is_admin = account->role == ROLE_ADMIN,
+                                  .is_guest = account_is_guest(account)};
     memcpy(principal.name, name.at, name.len);
     memcpy(principal.login, account->login, sizeof principal.login);
     return principal;
 }
 
+const struct account *principal_reader(const struct accounts *accounts,
+                                       const struct principal *principal)
+{
+    static const struct account of_operator = {.role = ROLE_OPERATOR};
+    if (principal == NULL || principal->kind < PRINCIPAL_ACCOUNT) return NULL;
+    if (principal->kind == PRINCIPAL_OPERATOR) return &of_operator;
+    return accounts_find(accounts, &principal->id);
+}
+
 /* The operator has the cluster's secret, and with it every backup. */
+static bool needs_membership(const struct account *reader, bool is_private)
+{
+    if (reader != NULL && reader->role == ROLE_OPERATOR) return false;
+    return is_private || account_is_guest(reader);
+}
+
+bool reader_sees_id(const struct account *reader, const struct room_id *room, bool is_private)
+{
+    if (!needs_membership(reader, is_private)) return true;
+    const struct membership *membership = account_membership(reader, room);
+    return membership != NULL && ((membership->flags & MEMBERSHIP_PRIVATE) != 0) == is_private;
+}
+
+bool reader_sees_room(const struct account *reader, struct slice room)
+{
+    if (room.len == 0 || !needs_membership(reader, room_is_private(room))) return true;
+    struct room_id id = room_id_of(room);
+    return reader_sees_id(reader, &id, room_is_private(room));
+}
+
 bool may_read_room(const struct accounts *accounts, const struct principal *principal,
                    struct slice room)
 {
-    if (!room_is_private(room) || principal->kind == PRINCIPAL_OPERATOR) return true;
-    if (principal->kind != PRINCIPAL_ACCOUNT && principal->kind != PRINCIPAL_BOT) return false;
-    struct room_id id = room_id_of(room);
-    const struct membership *membership =
-        account_membership(accounts_find(accounts, &principal->id), &id);
-    return membership != NULL && (membership->flags & MEMBERSHIP_PRIVATE) != 0;
+    return reader_sees_room(principal_reader(accounts, principal), room);
 }
 
 bool has_lost_a_room(const struct accounts *before, const struct accounts *after,
@@ -46,10 +71,10 @@ bool has_lost_a_room(const struct accounts *before, const struct accounts *after
 {
     const struct account *was = accounts_find(before, &principal->id);
     const struct account *is = accounts_find(after, &principal->id);
+    if (account_is_guest(is) && !account_is_guest(was)) return true;
     for (size_t i = 0; was != is && was != NULL && i < was->memberships_count; i++) {
         const struct membership *membership = &was->memberships[i];
-        if ((membership->flags & MEMBERSHIP_PRIVATE) != 0 &&
-            account_membership(is, &membership->room) == NULL)
+        if (!reader_sees_id(is, &membership->room, (membership->flags & MEMBERSHIP_PRIVATE) != 0))
             return true;
     }
     return false;

@@ -24,7 +24,7 @@ struct principal { /* who reads or writes; all zero is the public */
     uint8_t name_len; /* 0 = it has no name yet, and cannot write */
     char name[NAME_MAX_BYTES];
     char login[LOGIN_MAX + 1]; /* only PRINCIPAL_ACCOUNT */
-    bool is_admin;             /* only PRINCIPAL_ACCOUNT */
+    bool is_admin, is_guest;   /* only PRINCIPAL_ACCOUNT; the read checks ask the table instead */
 };
 
 struct restrictions { /* the settings chat.create_rooms and chat.mention_all; 0 = all members may */
@@ -47,11 +47,18 @@ static inline bool principal_is_admin(const struct principal *principal)
     return principal->is_admin || principal->kind == PRINCIPAL_OPERATOR;
 }
 
-/* May the principal see anything of this room: messages, description, people, or that it exists?
- * `room` is its key. */
+/* Returns the reader: the account whose role and memberships decide what the principal may read.
+ * NULL is the public. The operator's has nothing but its role. */
+const struct account *principal_reader(const struct accounts *accounts,
+                                       const struct principal *principal);
+/* May the reader see anything of this room: messages, description, people, or that it exists? */
+bool reader_sees_id(const struct account *reader, const struct room_id *room, bool is_private);
+/* The same by the room's key, which is empty for events and pages without a room. */
+bool reader_sees_room(const struct account *reader, struct slice room);
+/* The same for a principal. A loop calls principal_reader once instead. */
 bool may_read_room(const struct accounts *accounts, const struct principal *principal,
                    struct slice room);
-/* Was the principal in a private room in the first table, and is not in the later one? */
+/* May the first table show the principal a room that the later one hides? */
 bool has_lost_a_room(const struct accounts *before, const struct accounts *after,
                      const struct principal *principal);
 #define MAY_NOT_CREATE "You may not create rooms. Ask an administrator."

@@ -5,6 +5,7 @@
  */
 #include "base/little_endian.h"
 #include "base/text.h"
+#include "chat/all_rooms.h"
 #include "chat/body.h"
 #include "import/import.h"
 

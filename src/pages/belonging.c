@@ -14,7 +14,7 @@ enum { OUTSIDERS_MAX = 10, UNREACHED_MAX = 5, TEXT_MAX = 4096 };
 
 static const struct room_card *card_of(const struct live *live)
 {
-    return catalog_find(page_catalog(live->host), route_room(live->route));
+    return page_card(live, route_room(live->route));
 }
 
 void belonging_close(struct belonging *belonging)
@@ -42,7 +42,7 @@ void belonging_open_direct(struct live_event *event)
     if (page_account(live) == NULL || other == NULL) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(live->host), page_account(live), other);
-    if (catalog_find(page_catalog(live->host), buf_slice(&key)) != NULL)
+    if (page_card(live, buf_slice(&key)) != NULL)
         belonging_go_to(live, buf_slice(&key));
     else if (!other->is_erased)
         page_act_on(event, &action_open_direct, slice_of(""), other);

@@ -116,11 +116,10 @@ static void add_rooms(struct buf *out, const struct directory_query *query, bool
     struct ranking ranking;
     const struct room_card *card;
     ranking_init(&ranking, query->typed);
-    for (size_t place = 0; (card = catalog_next(query->catalog, &place)) != NULL;) {
+    for (size_t place = 0;
+         (card = catalog_next_for(query->catalog, query->reader, &place)) != NULL;) {
         if (card->state.is_archived || card_is_direct(card)) continue;
         if (are_groups && !card->state.is_group) continue;
-        if (room_is_private(card->key) && account_membership(query->reader, &card->id) == NULL)
-            continue;
         offer(&ranking, (struct found){card, rank_of(&ranking, card->name), card->name});
     }
     json_open_array(out, are_groups ? "groups" : "rooms");
@@ -173,8 +172,9 @@ struct cards directory_list_rooms(const struct accounts *accounts, const struct 
 {
     struct cards cards = {.count = 0};
     const struct room_card *card;
-    for (size_t place = 0, capacity = 0; (card = catalog_next(catalog, &place)) != NULL;) {
-        if (!may_read_room(accounts, principal, card->key)) continue;
+    const struct account *reader = principal_reader(accounts, principal);
+    for (size_t place = 0, capacity = 0;
+         (card = catalog_next_for(catalog, reader, &place)) != NULL;) {
         cards.items = mem_room(cards.items, cards.count, &capacity, sizeof(void *));
         cards.items[cards.count++] = card;
     }

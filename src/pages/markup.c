@@ -3,7 +3,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/text.h"
-#include "chat/catalog.h"
+#include "chat/all_rooms.h"
 #include "chat/markup/groups.h"
 #include "chat/markup/parts.h"
 #include "chat/markup/url.h"

@@ -101,7 +101,7 @@ void members_fill(struct members_view *view, const struct members *members, cons
 {
     const struct posted *posted = live->route->posted;
     if (live->route->panel != PANEL_MEMBERS || page_account(live) == NULL) return;
-    const struct room_card *card = catalog_find(page_catalog(live->host), route_room(live->route));
+    const struct room_card *card = page_card(live, route_room(live->route));
     if (card == NULL) return;
     LOCAL_BUF(field, TEXT_MAX);
     buf_printf(&field, "adding-%u", members->added);

@@ -148,7 +148,8 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
     const struct catalog *catalog = page_catalog(live->host);
     size_t most = account->memberships_count + summary->count + 1;
     struct gathering gathering = {.projections = page_host(live->host)->projections,
-                                  .open = catalog_find(catalog, route_room(live->route)),
+                                  .open =
+                                      catalog_find_for(catalog, account, route_room(live->route)),
                                   .rooms = arena_take(&mine->arena, most * sizeof(struct my_room))};
     for (size_t i = 0; i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];

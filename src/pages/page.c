@@ -59,6 +59,11 @@ void page_new_id(const struct live *live, struct command_id *id)
     command_id_make(id, live_wall_ms(live), random);
 }
 
+const struct room_card *page_card(const struct live *live, struct slice name)
+{
+    return catalog_find_for(page_catalog(live->host), page_account(live), name);
+}
+
 static struct room_access *access_to(const struct live *live, struct slice room)
 {
     return room_access_new(page_accounts(live->host), page_catalog(live->host),

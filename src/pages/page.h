@@ -197,6 +197,8 @@ const struct accounts *page_accounts(const struct live_host *host);
 const struct catalog *page_catalog(const struct live_host *host);
 /* The reader's account, or NULL in an open cluster. */
 const struct account *page_account(const struct live *live);
+/* Finds a room that the reader may read, or returns NULL. */
+const struct room_card *page_card(const struct live *live, struct slice name);
 /* Returns live->route->hint the first time the page is shown; later CHAT_ACCEPTED, although the
  * address stays the same. */
 int page_hint(const struct live *live);

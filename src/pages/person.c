@@ -135,7 +135,7 @@ void person_fill_card(struct person_card *card, const struct live *live, const s
     side_add_mark(&text, id);
     card->mark = arena_move(arena, &text);
     directory_add_direct(&text, page_accounts(live->host), page_account(live), person);
-    card->may_message |= catalog_find(page_catalog(live->host), buf_slice(&text)) != NULL;
+    card->may_message |= page_card(live, buf_slice(&text)) != NULL;
     buf_reset(&text);
     if (!person->is_active || account_is_bot(person)) return;
     if (!zones_find(live->host->zones, slice_from(person->choices.zone), &zone)) return;

@@ -17,8 +17,8 @@ enum { SCRATCH_MAX = 40 * 1024 }; /* an excerpt whose style changes with each by
 void result_add_room(struct buf *out, const struct live *live, struct slice key)
 {
     const struct accounts *accounts = page_accounts(live->host);
-    const struct room_card *card = catalog_find(page_catalog(live->host), key);
-    if (card != NULL && may_read_room(accounts, &live->session->principal, card->key)) {
+    const struct room_card *card = page_card(live, key);
+    if (card != NULL) {
         card_add_title(out, card, accounts, &live->session->principal.id);
         return;
     }
@@ -71,7 +71,7 @@ enum { QUOTED_MAX = 300 }; /* bytes of a text */
 /* A link may have any name that a public room has had. */
 static void add_paths(struct buf *out, const struct live *live, struct slice key)
 {
-    const struct room_card *card = catalog_find(page_catalog(live->host), key);
+    const struct room_card *card = page_card(live, key);
     side_add_path(out, key);
     if (card == NULL || room_is_private(key)) return;
     for (struct slice names = card->state.names; names.len > 0;) {

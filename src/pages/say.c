@@ -224,7 +224,7 @@ static void on_direct(struct live_event *event)
     if (other == NULL) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(channel->host), user_of(channel), other);
-    if (catalog_find(page_catalog(channel->host), buf_slice(&key)) != NULL)
+    if (catalog_find_for(page_catalog(channel->host), user_of(channel), buf_slice(&key)) != NULL)
         live_answer(event, slice_of("{\"exists\":true}")); /* also without a leader */
     else
         page_act_on(event, &action_open_direct, slice_of(""), other);
@@ -238,7 +238,7 @@ static void on_own_room(struct live_event *event)
     if (user == NULL || !may_wait(event)) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(host), user, user);
-    const struct room_card *card = catalog_find(page_catalog(host), buf_slice(&key));
+    const struct room_card *card = catalog_find_for(page_catalog(host), user, buf_slice(&key));
     if (later_is_full(page_host(host)->projections, &user->id))
         answer_text(event, "refused", slice_from(chat_rejection_message(CHAT_LATER_FULL)), NULL);
     else if (card != NULL)

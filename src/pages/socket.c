@@ -84,8 +84,10 @@ static enum live_find find(const struct channel *channel, struct slice path,
         buf_add_char(to, '/');
         return LIVE_ELSEWHERE;
     }
+    const struct account *reader =
+        principal_reader(page_accounts(channel->host), &channel->session->principal);
     const struct room_card *card =
-        catalog_find(page_catalog(channel->host), route_room(target->route));
+        catalog_find_for(page_catalog(channel->host), reader, route_room(target->route));
     if (card != NULL) route_set_room(target->route, card->key);
     route_describe(target, channel);
     return LIVE_FOUND;
@@ -113,11 +115,8 @@ static void act(struct live_event *event, const struct action *action)
     const struct account *account = page_account(event->live);
     struct slice room = route_room(event->live->route);
     if (room.len == 0) room = params_get(event->params, "room");
-    const struct room_card *card = catalog_find(page_catalog(event->live->host), room);
-    if (account == NULL || card == NULL ||
-        !may_read_room(page_accounts(event->live->host), &event->live->session->principal,
-                       card->key))
-        return;
+    const struct room_card *card = page_card(event->live, room);
+    if (account == NULL || card == NULL) return;
     if (action->target == NULL)
         page_act(event, &(struct deed){action, card->key, .params = event->params});
     else

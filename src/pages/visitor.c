@@ -117,7 +117,7 @@ static void suggest_rooms(struct visitor_view *view, const struct catalog *catal
                           const struct account *reader)
 {
     const struct room_card *card, *best[SUGGESTED_MAX + 1] = {NULL};
-    for (size_t place = 0; (card = catalog_next(catalog, &place)) != NULL;) {
+    for (size_t place = 0; (card = catalog_next_for(catalog, reader, &place)) != NULL;) {
         if (room_is_private(card->key) || card->state.is_default || card->state.is_archived)
             continue;
         if (account_membership(reader, &card->id) != NULL) return;
@@ -136,7 +136,7 @@ static void fill_welcome(struct visitor_view *view, const struct live *live,
 {
     const struct accounts *accounts = page_accounts(live->host);
     view->team = accounts_team(accounts, "");
-    const struct room_card *card = catalog_find(page_catalog(live->host), route_room(live->route));
+    const struct room_card *card = page_card(live, route_room(live->route));
     if (card == NULL || !card->state.is_default) return;
     view->is_founder = view->is_admin && is_alone(accounts, reader);
     bool has_joined = reader->invitation != 0 || reader->is_admitted;

@@ -5,6 +5,7 @@
 
 #include "base/sorted.h"
 #include "chat/marker.h"
+#include "chat/permissions.h"
 #include "projections/later.h"
 #include "projections/lines.h"
 
@@ -51,7 +52,7 @@ static uint64_t position_of(const struct inbox_reader *reader, struct room_key k
 
 static bool may_read(const struct inbox_reader *reader, const struct room_row *room)
 {
-    return !room->is_private || account_membership(reader->account, &room->id) != NULL;
+    return reader_sees_id(reader->account, &room->id, room->is_private != 0);
 }
 
 /* Returns false if the room has no events, or if the person may not read it. */

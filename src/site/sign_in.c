@@ -302,10 +302,11 @@ static void get_sign_in(struct form_page *page)
 }
 
 /* Newcomers begin in that of their rooms that was last written in. */
-static struct slice first_room(struct form_page *page)
+static struct slice first_room(struct form_page *page, const struct account *newcomer)
 {
     const struct room_card *card, *first = NULL;
-    for (size_t place = 0; (card = catalog_next(page->ctx->catalog, &place)) != NULL;) {
+    for (size_t place = 0;
+         (card = catalog_next_for(page->ctx->catalog, newcomer, &place)) != NULL;) {
         if (card->state.is_default && (first == NULL || card->last_number > first->last_number))
             first = card;
     }
@@ -328,8 +329,12 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
     struct form_page *page = form_page_new(ctx, request, sign_in_show);
     if (page == NULL) return;
     if (has_link) page->link = arena_keep(&page->arena, link);
-    if (ctx->route == ROUTE_JOIN || link_find_claim(&directory, page->link, &account) != NULL)
-        page->back = first_room(page);
+    const struct credential *invitation =
+        link_find(&directory, page->link, CREDENTIAL_INVITATION, &account);
+    if (invitation != NULL)
+        page->back = first_room(page, &(struct account){.role = invitation->role});
+    else if (link_find_claim(&directory, page->link, &account) != NULL)
+        page->back = first_room(page, account);
     if (ctx->method == HTTP_METHOD_POST)
         post(page);
     else if (ctx->route == ROUTE_SIGN_IN_PAGE)

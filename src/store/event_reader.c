@@ -493,6 +493,7 @@ int event_reader_one(struct event_reader *reader, const struct room_access *room
 
 struct feed_reading {
     const struct principal *principal;
+    const struct account *account;
     struct feed *feed;
 };
 
@@ -501,7 +502,7 @@ static bool on_feed_event(void *owner, const struct event *event, struct slice b
     const struct feed_reading *reading = owner;
     struct feed *feed = reading->feed;
     feed->next = event->number + 1;
-    if (!may_read_room(feed->accounts, reading->principal, event->room)) return true;
+    if (!reader_sees_room(reading->account, event->room)) return true;
     if (is_later_kind(event->kind) && reading->principal->kind != PRINCIPAL_OPERATOR) return true;
     return feed->on_event(feed->owner, event, bytes);
 }
@@ -509,6 +510,6 @@ static bool on_feed_event(void *owner, const struct event *event, struct slice b
 int event_reader_feed(struct event_reader *reader, const struct principal *principal,
                       struct feed *feed)
 {
-    struct feed_reading reading = {.principal = principal, .feed = feed};
+    struct feed_reading reading = {principal, principal_reader(feed->accounts, principal), feed};
     return event_reader_from(reader, feed->next, feed->limit, on_feed_event, &reading);
 }

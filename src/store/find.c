@@ -27,6 +27,7 @@ static bool shows(struct event_reader *reader, const struct event *event, struct
 struct scan { /* one call of event_reader_find_slice */
     struct event_reader *reader;
     const struct finding *finding;
+    const struct account *searcher;
     struct buf scratch;
     struct buf named;    /* a message's text and the names of its files */
     uint64_t first, end; /* only messages from `first` on and below `end` can have the dates */
@@ -89,8 +90,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     scan->unchecked += bytes.len;
     /* A message of those dates may have been edited at any later time. */
     bool is_in_time = number < scan->end || event_peek_has_subject(bytes);
-    if (is_in_time &&
-        may_read_room(finding->search->accounts, finding->principal, event_peek_room(bytes))) {
+    if (is_in_time && reader_sees_room(scan->searcher, event_peek_room(bytes))) {
         if (event_peek_files(bytes).len == 0)
             try_text(scan, bytes);
         else
@@ -116,6 +116,7 @@ static struct scan scan_back(struct event_reader *reader, const struct finding *
 {
     const struct search *search = finding->search;
     struct scan scan = {.reader = reader, .finding = finding, .first = 1, .end = UINT64_MAX};
+    scan.searcher = principal_reader(search->accounts, finding->principal);
     if (search->since_ms != INT64_MIN)
         scan.first = times_first_from(reader, search->since_ms - ZONE_MAX_MS);
     if (search->until_ms != INT64_MAX)

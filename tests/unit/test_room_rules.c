@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "account_fixture.h"
+#include "chat/all_rooms.h"
 #include "chat/room_access.h"
 #include "chat/room_rules.h"
 

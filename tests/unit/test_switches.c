@@ -1,6 +1,7 @@
 /* A room's switches: how they are kept, who may post announcements, and whom a group reaches. */
 #include "account_fixture.h"
 #include "base/little_endian.h"
+#include "chat/all_rooms.h"
 #include "chat/markup/groups.h"
 #include "chat/markup/people.h"
 #include "chat/room_rules.h"

@@ -103,7 +103,9 @@ static uint64_t find_by_number(const struct post *post, int64_t ts_us)
 
 uint64_t post_find(const struct post *post, int64_t ts_us)
 {
-    const struct room_card *card = catalog_find(post->thread->catalog, buf_slice(&post->room));
+    const struct account *bot = principal_reader(post->thread->accounts, &post->bot);
+    const struct room_card *card =
+        catalog_find_for(post->thread->catalog, bot, buf_slice(&post->room));
     struct event head;
     uint64_t number = find_in_order(post, ts_us);
     if (number == 0) number = find_by_number(post, ts_us);

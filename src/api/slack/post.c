@@ -76,11 +76,12 @@ static bool add_room(void *owner, struct buf *out, struct slice id)
 {
     struct post *post = owner;
     const struct catalog *catalog = post->thread->catalog;
+    const struct account *bot = principal_reader(post->thread->accounts, &post->bot);
     const struct room_card *card =
-        post->lookups++ < LOOKUPS_MAX ? catalog_find_slack(catalog, id) : NULL;
+        post->lookups++ < LOOKUPS_MAX ? catalog_find_slack_for(catalog, bot, id) : NULL;
     (void)slice_take(&id, CHANNEL_PUBLIC);
-    if (card == NULL) card = catalog_find(catalog, id);
-    if (card == NULL || !may_read_room(post->thread->accounts, &post->bot, card->key)) return false;
+    if (card == NULL) card = catalog_find_for(catalog, bot, id);
+    if (card == NULL) return false;
     if (room_is_private(card->key))
         buf_add(out, slice_of("(private room)"));
     else
@@ -92,7 +93,7 @@ static bool may_be_group(void *owner, struct slice text)
 {
     struct post *post = owner;
     if (post->names++ >= LOOKUPS_MAX) return true;
-    size_t len = group_find(post->thread->catalog, text).len;
+    size_t len = group_find(post->thread->catalog, NULL, text).len;
     return len > 0 && !group_name_is_taken(post->thread->accounts, slice_first(text, len));
 }
 

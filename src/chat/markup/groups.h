@@ -13,8 +13,10 @@ struct group {
     size_t len; /* bytes of its name in the text; 0 = there is no such group */
 };
 
-/* Finds the group with the longest name that begins the text. `catalog` may be NULL. */
-struct group group_find(const struct catalog *catalog, struct slice text);
+/* Finds the group with the longest name that begins the text, among the rooms that its writer may
+ * read. `catalog` and `writer` may be NULL. */
+struct group group_find(const struct catalog *catalog, const struct account *writer,
+                        struct slice text);
 /* Appends the ids of the active people in the room. It looks at every account. */
 void group_add_members(struct buf *ids, const struct accounts *accounts,
                        const struct room_card *room);

@@ -59,6 +59,7 @@ struct listing {
     struct doubts doubts;
     bool has_here;
     struct mention_context context;
+    const struct account *writer;
     size_t groups, grouped; /* how many groups it has mentioned, and how many ids they have */
     /* ---- for an old text ---- */
     uint64_t number;
@@ -143,7 +144,8 @@ static size_t add_new(void *owner, struct slice text)
         mention = mention_of(NULL, word.len > mention.len ? word.len : mention.len);
     /* A person's name wins, even if several people have it. */
     struct group group =
-        group_find(listing->looked_up <= MENTIONED_MAX ? listing->context.catalog : NULL, text);
+        group_find(listing->looked_up <= MENTIONED_MAX ? listing->context.catalog : NULL,
+                   listing->writer, text);
     if (group.len > len && group.len > kept.len)
         return add_group(listing, text, group.len, group.room);
     if (mention.kind == MENTION_GROUP) return add_group(listing, text, mention.len, NULL);
@@ -201,7 +203,8 @@ bool mentions_find(struct buf *list, const struct command *command, const struct
         .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
     listing.room = room_id_of(command->room);
     if (context != NULL) listing.context = *context;
-    listing.card = catalog_find(listing.context.catalog, command->room);
+    listing.writer = accounts_find(accounts, &command->sender_id);
+    listing.card = catalog_find_id(listing.context.catalog, &listing.room);
     make_list(&listing, add_new);
     return !list->overflowed && listing.groups <= GROUPS_MAX && listing.grouped <= GROUPED_MAX;
 }

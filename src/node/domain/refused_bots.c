@@ -1,6 +1,7 @@
 #include "node/domain/refused_bots.h"
 
 #include "base/text.h"
+#include "chat/all_rooms.h"
 
 void refused_bots_add(struct refused_bots *bots, const struct bot_refused_msg *msg, uint64_t now_ms)
 {

@@ -54,7 +54,7 @@ static void tell(const struct live *live, const struct notice *notice)
 {
     const struct account *account = page_account(live);
     const struct accounts *accounts = page_accounts(live->host);
-    const struct room_card *card = catalog_find(page_catalog(live->host), notice->room);
+    const struct room_card *card = page_card(live, notice->room);
     if (!may_read_room(accounts, &live->session->principal, notice->room) ||
         is_unwanted(live, account, card, notice))
         return;

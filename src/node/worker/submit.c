@@ -432,7 +432,8 @@ static bool posts_with_lapsed_role(const struct web_thread *thread, const struct
     if (!is_conversation_kind(command->kind) || principal_is_admin(&msg->principal) ||
         !accounts_is_admin(thread->accounts, &command->sender_id))
         return false;
-    const struct room_card *card = catalog_find(thread->catalog, command->room);
+    struct room_id room = room_id_of(command->room);
+    const struct room_card *card = catalog_find_id(thread->catalog, &room);
     return card != NULL && room_needs_admin(thread->accounts, card, command);
 }
 
@@ -495,8 +496,8 @@ static struct command complete(const struct principal *principal, const struct r
         principal->kind == PRINCIPAL_ACCOUNT ? slice_make(NULL, 0) : principal_name(principal);
     command.sender_id = principal->id;
     if (command.kind == EVENT_MESSAGE_REMOVED) command.text.len = 0; /* not the client's */
-    /* Otherwise others could find out which texts were used as ids in private rooms. */
-    if (command.id_is_text && room_is_private(command.room)) {
+    /* Otherwise others could find out which texts were used as ids in rooms hidden from them. */
+    if (command.id_is_text && (room_is_private(command.room) || principal->is_guest)) {
         command_id_own(&command.id, &submission->command.id, &command.sender_id, command.room);
         command.id_is_text = false;
     }

@@ -160,7 +160,7 @@ static void open_room(struct viewer *viewer)
     }
     const struct web_thread *thread = viewer->viewers->thread;
     struct slice room = route_room(viewer->live->route);
-    if (!accounts_enabled(thread->accounts) || catalog_find(thread->catalog, room) != NULL)
+    if (!accounts_enabled(thread->accounts) || page_card(viewer->live, room) != NULL)
         viewer->access = web_thread_room(thread, &viewer->live->session->principal, room);
     if (viewer->access == NULL)
         live_rejected(viewer->live, "stale"); /* the browser loads the page, and gets 404 */
@@ -632,7 +632,7 @@ static bool depends_on_creator(const struct viewers *viewers, const struct viewe
 {
     struct slice room = route_room(viewer->live->route);
     const struct room_card *card =
-        room_is_private(room) ? catalog_find(viewers->thread->catalog, room) : NULL;
+        room_is_private(room) ? room_access_card(viewer->access, viewers->thread->catalog) : NULL;
     return card != NULL && card->state.is_announcement &&
            id_list_has(changed, &card->state.creator);
 }
@@ -652,7 +652,7 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
         struct slice room =
             viewer->access == NULL ? slice_of("") : room_access_name(viewer->access);
         if (room.len > 0 && accounts_enabled(accounts) &&
-            catalog_find(viewers->thread->catalog, room) == NULL)
+            room_access_card(viewer->access, viewers->thread->catalog) == NULL)
             live_send_away(viewer->live, slice_of("/?e=room_deleted"));
         else if (may_read_room(accounts, principal, room))
             page_markers_refresh(&viewers->markers, &viewer->reading);
