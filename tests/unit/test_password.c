@@ -124,9 +124,30 @@ static void only_failures_count(void **state)
 
 #define GUESS_TEST(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 
+/* Returns how many of 100 wrong codes pass before one is reported. */
+static unsigned unreported_codes(uint64_t factor, uint64_t every_ms)
+{
+    for (unsigned count = 0; count < 100; count++, now_ms += every_ms) {
+        bool must_report;
+        assert_int_equal(guesses_count_code(&guesses, factor, false, now_ms, &must_report), 0);
+        if (must_report) return count;
+    }
+    return 100;
+}
+
+static void patient_guessing_of_codes_is_reported(void **state)
+{
+    const uint64_t hour_ms = 3600000;
+    (void)state;
+    assert_int_equal(unreported_codes(1, 0), 9);
+    assert_int_equal(unreported_codes(2, hour_ms), 9);
+    assert_int_equal(unreported_codes(3, 24 * hour_ms), 100);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(patient_guessing_of_codes_is_reported, setup, teardown),
         cmocka_unit_test(a_hash_matches_only_its_password),
         cmocka_unit_test(the_end_of_the_longest_password_counts),
         GUESS_TEST(an_address_has_ten_tries_at_a_login_and_sixty_in_all),

@@ -10,6 +10,7 @@
 #include "chat/room_rules.h"
 #include "chat/ts.h"
 #include "cluster/replicate/forward.h"
+#include "node/security_log.h"
 #include "node/worker/rooms.h"
 #include "projections/later.h"
 #include "store/about.h"
@@ -79,6 +80,7 @@ static struct outcome outcome_of(const struct command_msg *msg)
 static void finish(struct command_msg *msg)
 {
     struct outcome outcome = outcome_of(msg);
+    if (outcome.status == 403 && msg->source == SOURCE_SOCKET) security_log_socket(&msg->principal);
     if (msg->on_outcome != NULL) msg->on_outcome(msg->owner, &msg->request.command, &outcome);
     shared_unref(msg->mentions);
     mem_free(msg);
