@@ -245,8 +245,8 @@ static const char *readers_of(const struct room_card *card)
     if (card->state.is_archived) return "";
     if (card_is_direct(card)) return "Only the people in this conversation can read it.";
     if (room_is_private(card->key)) return "This room is private. Only its members can read it.";
-    if (card->state.is_announcement) return "Everyone who has an account here can read along.";
-    return "Say something. Everyone who has an account here can read along.";
+    if (card->state.is_announcement) return "Everyone in the team can read along.";
+    return "Say something. Everyone in the team can read along.";
 }
 
 static void fill_head(struct belonging_view *view, const struct live *live, struct arena *arena)
@@ -300,7 +300,10 @@ static void fill_menu(struct belonging_view *view, const struct membership *memb
     view->mute = switch_of(membership, MEMBERSHIP_MUTED);
     view->may_hide = (membership->flags & MEMBERSHIP_DIRECT) != 0;
     view->may_leave = !view->may_hide;
-    if ((membership->flags & MEMBERSHIP_PRIVATE) == 0) return;
+    if (account_is_guest(page_account(live)))
+        view->leaving = "As a guest, you cannot come back by yourself. You cannot read this room "
+                        "afterwards, unless one of its managers adds you again.";
+    if (view->leaving != NULL || (membership->flags & MEMBERSHIP_PRIVATE) == 0) return;
     view->leaving = accounts_count_members(page_accounts(live->host), &membership->room) == 1
                         ? "You are the last member. Nobody can ever open this room again."
                         : "You cannot read this room afterwards, unless a member adds you again.";

@@ -94,6 +94,9 @@ static void fill_style(struct visitor_view *view, const struct visitor *visitor,
     LOCAL_BUF(own, OWN_RULES_MAX);
     add_own_rules(&own, visitor);
     add_group_rule(&own, visitor->live);
+    /* Most controls that a guest cannot use are in the HTML that all readers share. */
+    if (account_is_guest(page_account(visitor->live)))
+        buf_add(&own, slice_of("[href='/cluster'],.describe,.staff{display:none!important}"));
     view->style_nonce = slice_from(get != NULL && get->style_nonce != NULL ? get->style_nonce
                                                                            : visitor->style_nonce);
     view->own_rules[0].text = arena_keep(&view->mine.arena, buf_slice(&own));
@@ -135,6 +138,7 @@ static void fill_welcome(struct visitor_view *view, const struct live *live,
                          const struct account *reader)
 {
     const struct accounts *accounts = page_accounts(live->host);
+    view->awaits_room = person_awaits_room(reader);
     view->team = accounts_team(accounts, "");
     const struct room_card *card = page_card(live, route_room(live->route));
     if (card == NULL || !card->state.is_default) return;
