@@ -99,8 +99,7 @@ bool acting_lacks_room(struct request_context *ctx)
     bool has_room = strstr(web_route_pattern(ctx->route), ":room") != NULL;
     if (!accounts_enabled(ctx->accounts))
         rejection_respond(ctx, CHAT_ACCOUNTS_OFF);
-    else if (has_room &&
-             (ctx->room == NULL || catalog_find(ctx->catalog, room_access_name(ctx->room)) == NULL))
+    else if (has_room && room_access_card(ctx->room, ctx->catalog) == NULL)
         rejection_respond(ctx, CHAT_NO_ROOM);
     else
         return false;

@@ -116,6 +116,12 @@ bool context_is_revoked(const struct request_context *ctx)
     return auth_is_revoked(&ctx->caller, &directory);
 }
 
+const struct room_card *context_card(const struct request_context *ctx, struct slice name)
+{
+    return catalog_find_for(ctx->catalog, principal_reader(ctx->accounts, &ctx->caller.principal),
+                            name);
+}
+
 bool context_has_lost_room(const struct request_context *ctx)
 {
     return ctx->room != NULL && !may_read_room(ctx->thread->accounts, &ctx->caller.principal,

@@ -80,6 +80,8 @@ struct slice context_ip(const struct request_context *ctx);
 struct slice context_client(const struct request_context *ctx);
 /* Takes the thread's newest tables. Not while another thread reads for the request. */
 void context_update(struct request_context *ctx);
+/* Finds a room that the caller may read, or returns NULL. */
+const struct room_card *context_card(const struct request_context *ctx, struct slice name);
 /* Has the caller lost access since the request arrived? */
 bool context_is_revoked(const struct request_context *ctx);
 /* Has the caller been removed from ctx->room since then? */

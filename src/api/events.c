@@ -52,7 +52,7 @@ static bool mentions_bot(const struct request_context *ctx, const struct event *
 
 static bool is_direct(const struct request_context *ctx, struct slice room)
 {
-    const struct room_card *card = room_is_private(room) ? catalog_find(ctx->catalog, room) : NULL;
+    const struct room_card *card = room_is_private(room) ? context_card(ctx, room) : NULL;
     return card != NULL && card_is_direct(card);
 }
 
@@ -265,8 +265,7 @@ void handle_events(struct request_context *ctx, const struct http_request *reque
     if (!api_query_read(ctx, request, &query)) return;
     if (ctx->route == ROUTE_MY_EVENTS && !has_own_feed(ctx)) return;
     if (query.is_from_now && !find_now(ctx, request, &query)) return;
-    const struct room_card *card =
-        catalog_find(ctx->catalog, slice_make(query.room, query.room_len));
+    const struct room_card *card = context_card(ctx, slice_make(query.room, query.room_len));
     if (card != NULL) {
         memcpy(query.room, card->key.at, card->key.len);
         query.room_len = card->key.len;

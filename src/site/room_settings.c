@@ -114,7 +114,7 @@ static void show(struct form_page *page)
 {
     const struct request_context *ctx = page->ctx;
     struct room_settings_page view;
-    const struct room_card *card = catalog_find(ctx->catalog, room_access_name(ctx->room));
+    const struct room_card *card = room_access_card(ctx->room, ctx->catalog);
     if (card == NULL || context_has_lost_room(ctx)) {
         form_page_redirect(page, slice_from(card == NULL ? "/?e=room_deleted" : "/?e=left_room"));
         return;
@@ -137,7 +137,7 @@ static bool on_success(struct form_page *page)
         form_page_redirect(page, slice_of("/"));
         return true;
     }
-    const struct room_card *card = catalog_find(page->ctx->catalog, task->room);
+    const struct room_card *card = context_card(page->ctx, task->room);
     if (task->action == &action_follow) {
         thread_marks_add_address(&page->text, task->room, task->first.number);
         form_page_redirect(page, form_page_keep(page));

@@ -162,7 +162,7 @@ bool call_find_place(struct slack_call *call, const char *name)
 void call_add_room(struct slack_call *call)
 {
     struct slice key = buf_slice(&call->post.room), typed = call_text(call, "channel");
-    const struct room_card *card = catalog_find(call->ctx->catalog, key);
+    const struct room_card *card = context_card(call->ctx, key);
     bool is_imported = card != NULL && slice_equal(card->state.slack_id, typed);
     /* The tool uses the result to change its message, so it must not lead to a private room. */
     struct bot_query query = {.bot = call->post.bot.id, .name = key};

@@ -62,7 +62,7 @@ static bool begin_reference(struct request_context *ctx, struct buf *out, const 
 {
     const struct account *account = part->person;
     const struct room_card *card =
-        part->kind == PART_ROOM ? catalog_find(ctx->catalog, slice_skip(part->text, 1)) : NULL;
+        part->kind == PART_ROOM ? context_card(ctx, slice_skip(part->text, 1)) : NULL;
     if (part->kind == PART_PERSON && !accounts_enabled(ctx->accounts))
         account = slack_find_user(ctx->accounts, part_name(part));
     if (account != NULL) {

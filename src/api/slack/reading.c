@@ -71,7 +71,7 @@ void slack_user_info(struct slack_call *call)
 /* An open cluster has no catalog. */
 static struct room_card card_of(const struct request_context *ctx, struct slice key)
 {
-    const struct room_card *known = catalog_find(ctx->catalog, key);
+    const struct room_card *known = context_card(ctx, key);
     struct room_card card = {.key = key, .name = key};
     card.id = room_id_of(key);
     return known != NULL ? *known : card;
@@ -90,7 +90,8 @@ static bool next_card(const struct request_context *ctx, size_t *place, struct r
 {
     const struct overview *overview = ctx->thread->overview;
     if (accounts_enabled(ctx->accounts)) {
-        const struct room_card *next = catalog_next(ctx->catalog, place);
+        const struct room_card *next = catalog_next_for(
+            ctx->catalog, principal_reader(ctx->accounts, &ctx->caller.principal), place);
         if (next != NULL) *card = *next;
         return next != NULL;
     }
@@ -123,8 +124,7 @@ static bool is_listed(const struct slack_call *call, const struct room_card *car
     if (card_is_direct(card))
         type = card->state.people.len > 2 * sizeof(struct sender_id) ? GROUP : PAIR;
     return (types & 1u << type) != 0 &&
-           !(card->state.is_archived && json_flag(call->arguments, "exclude_archived")) &&
-           may_read_room(call->ctx->accounts, &call->post.bot, card->key);
+           !(card->state.is_archived && json_flag(call->arguments, "exclude_archived"));
 }
 
 /* Rooms come in the order of their ids, which no message or renaming changes between two pages. */
