@@ -28,6 +28,7 @@ struct provider_flow { /* one sign-in */
     struct slice hint;         /* for a silent one: see struct provider_person; may be empty */
     uint64_t until_ms;         /* of clock_ms; no request lasts longer */
     bool is_silent;            /* the provider must not show a page: prompt=none */
+    bool must_be_recent;       /* an old session at the provider is not enough: max_age */
 };
 
 void provider_close(struct provider *provider);

@@ -44,8 +44,13 @@ struct credential_ref credential_ref_of(const struct account *account,
     return ref;
 }
 
-int64_t credential_until_ms(const struct credential *credential)
+int64_t credential_until_ms(const struct accounts *accounts, const struct credential *credential)
 {
+    /* A rule that requires a code requires it regularly, so earlier renewals do not count. */
+    if (credential->kind == CREDENTIAL_SESSION && credential->way == WAY_PASSWORD &&
+        accounts_rule(accounts) != RULE_ANY &&
+        credential->ends_ms > credential->made_ms + SESSION_MS)
+        return credential->made_ms + SESSION_MS;
     bool lapses = credential->way != WAY_PASSWORD &&
                   credential->ends_ms - credential->made_ms > SESSION_EXTERNAL_MS;
     return credential->ends_ms - (lapses ? SESSION_MS - SESSION_EXTERNAL_MS : 0);
@@ -117,10 +122,12 @@ enum standing directory_standing(const struct directory *directory, const struct
 {
     if (!is_live(directory, account, credential)) return STANDING_ENDED;
     if (credential->kind > CREDENTIAL_SESSION) return link_standing(directory, account, credential);
-    bool has_lapsed =
-        credential->kind == CREDENTIAL_TOKEN
-            ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
-            : is_over(directory, credential->made_ms, credential_until_ms(credential));
+    bool has_lapsed = credential->kind == CREDENTIAL_TOKEN
+                          ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
+                          : is_over(directory, credential->made_ms,
+                                    credential_until_ms(directory->accounts, credential));
+    if (has_lapsed && credential->kind == CREDENTIAL_SESSION && credential->way == WAY_PASSWORD)
+        return STANDING_ENDED;
     if (has_lapsed) return STANDING_LAPSED;
     return meets_rule(directory->accounts, account) ? STANDING_VALID : STANDING_SHORT;
 }

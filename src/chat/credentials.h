@@ -52,7 +52,7 @@ bool credential_token_read(struct credential_ref *ref, struct slice token);
 struct credential_ref credential_ref_of(const struct account *account,
                                         const struct credential *credential);
 /* When it stops working unless it is renewed: it lapses or ends then. */
-int64_t credential_until_ms(const struct credential *credential);
+int64_t credential_until_ms(const struct accounts *accounts, const struct credential *credential);
 
 /* Is this an administrator who must sign in again before their token administers and their links
  * work? Under RULE_PROVIDER, those last no longer than a session. */

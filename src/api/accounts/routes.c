@@ -25,6 +25,7 @@ static void add_person(struct buf *out, const struct account *account)
     json_add_bool(out, "active", account->is_active);
     if (account_is_person(account))
         json_add_text(out, "signs_in_by", slice_from(way_names[list_way(account)]));
+    if (account->refusal_number != 0) json_add_bool(out, "refused", true);
     if (account->has_factor) json_add_bool(out, "second_factor", true);
     json_add_time(out, "created_at", account->created_ms);
     if (account->picture_number != 0) {
@@ -42,12 +43,13 @@ static void add_person(struct buf *out, const struct account *account)
     if (account->reset_ms != 0) json_add_time(out, "reset_at", account->reset_ms);
 }
 
-static void add_credential(struct buf *out, const struct credential *credential)
+static void add_credential(struct buf *out, const struct accounts *accounts,
+                           const struct credential *credential)
 {
     json_add_u64(out, "id", credential->number);
     json_add_time(out, "created_at", credential->made_ms);
     if (credential->kind != CREDENTIAL_TOKEN)
-        json_add_time(out, "expires_at", credential_until_ms(credential));
+        json_add_time(out, "expires_at", credential_until_ms(accounts, credential));
     if (credential->kind != CREDENTIAL_INVITATION) return;
     json_add_text(out, "role", slice_from(role_names[credential->role]));
     json_add_u64(out, "uses_left", credential->uses_left);
@@ -55,9 +57,9 @@ static void add_credential(struct buf *out, const struct credential *credential)
 
 /* ---- actions ---- */
 
-static void add_secret(struct buf *body, const struct task *task)
+static void add_secret(struct buf *body, const struct accounts *accounts, const struct task *task)
 {
-    add_credential(body, &task->credential);
+    add_credential(body, accounts, &task->credential);
     if (task->credential.kind < CREDENTIAL_INVITATION) {
         json_add_text(body, "token", buf_slice(&task->token));
         return;
@@ -102,7 +104,7 @@ void reply_account(struct request_context *ctx, const struct task *task)
     bool has_secret = task->credential.number != 0;
     struct buf *body = context_begin_json(ctx);
     if (has_secret)
-        add_secret(body, task);
+        add_secret(body, ctx->accounts, task);
     else if (ctx->method != HTTP_METHOD_DELETE && account_is_person(account))
         add_person(body, account);
     else
@@ -142,7 +144,7 @@ void handle_sessions(struct request_context *ctx, const struct http_request *req
             directory_standing(&directory, account, session) == STANDING_ENDED)
             continue;
         json_open(body, NULL);
-        add_credential(body, session);
+        add_credential(body, ctx->accounts, session);
         json_add_text(body, "client", slice_from(session->client));
         json_add_bool(body, "current", session->number == ctx->caller.credential.number);
         buf_add_char(body, '}');
@@ -205,7 +207,7 @@ void handle_invitations(struct request_context *ctx, const struct http_request *
     json_open_array(body, "invitations");
     for (size_t end = i + INVITATIONS_PAGE; i < list.count && i < end; i++) {
         json_open(body, NULL);
-        add_credential(body, list.items[i].invitation);
+        add_credential(body, ctx->accounts, list.items[i].invitation);
         json_add_text(body, "by", list_login(ctx->accounts, &list.items[i].account->id));
         buf_add_char(body, '}');
     }
