@@ -18,11 +18,19 @@ static void second_name(char out[NAME_SIZE], struct slice secret)
              code[3], code[4], code[5]);
 }
 
+static struct slice copy_of(const struct http_request *request, const char *name)
+{
+    char prefixed[sizeof COOKIE_HOST_PREFIX + NAME_SIZE];
+    snprintf(prefixed, sizeof prefixed, COOKIE_HOST_PREFIX "%s", name);
+    return http_cookie_get(request, prefixed);
+}
+
 static bool read_cookie(struct cookie *cookie, const struct token_keys *keys,
                         const struct http_request *request, const char *name, int64_t now_s)
 {
     const struct token_keys newest = {.secrets = {keys->secrets[0]}, .codes = keys->codes};
-    struct slice value = http_cookie_get(request, name);
+    struct slice value = copy_of(request, name);
+    if (!cookie->has_copy && value.len == 0) value = http_cookie_get(request, name);
     if (value.len == 0) return false;
     cookie->needs_cookie = !token_read_cookie(&cookie->session, &newest, value, now_s);
     return !cookie->needs_cookie || token_read_cookie(&cookie->session, keys, value, now_s);
@@ -34,33 +42,39 @@ void cookie_renew(struct cookie *cookie, int64_t now_s)
                               .born_s = now_s,
                               .left_s = COOKIE_AGE_S,
                               .needs_cookie = true,
-                              .is_apart = cookie->is_apart};
+                              .is_apart = cookie->is_apart,
+                              .has_copy = cookie->has_copy};
     crypto_random(cookie->session.id, sizeof cookie->session.id);
     session_derive(&cookie->session);
     cookie->visitor = cookie->session.principal.id;
 }
 
-static void read_or_make(struct cookie *cookie, const struct token_keys *keys,
-                         const struct http_request *request, int64_t now_s)
+/* With cookie->has_copy, it reads only copies. */
+static bool read_any(struct cookie *cookie, const struct token_keys *keys,
+                     const struct http_request *request, int64_t now_s)
 {
     char name[NAME_SIZE];
-    if (read_cookie(cookie, keys, request, plain_name, now_s)) return;
+    if (read_cookie(cookie, keys, request, plain_name, now_s)) return true;
     for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
         second_name(name, keys->secrets[i]);
         if (!read_cookie(cookie, keys, request, name, now_s)) continue;
         cookie->is_apart = true;
         if (i > 0) cookie->needs_cookie = true; /* its name comes from the older secret */
-        return;
+        return true;
     }
-    cookie->is_apart = http_cookie_get(request, plain_name).len > 0;
-    cookie_renew(cookie, now_s);
+    return false;
 }
 
 void cookie_read(struct cookie *cookie, const struct token_keys *keys,
                  const struct http_request *request, int64_t now_s)
 {
-    *cookie = (struct cookie){.needs_cookie = true};
-    read_or_make(cookie, keys, request, now_s);
+    *cookie = (struct cookie){.has_copy = true};
+    cookie->has_copy = read_any(cookie, keys, request, now_s);
+    if (!cookie->has_copy && !read_any(cookie, keys, request, now_s)) {
+        cookie->is_apart =
+            http_cookie_get(request, plain_name).len > 0 || copy_of(request, plain_name).len > 0;
+        cookie_renew(cookie, now_s);
+    }
     cookie->visitor = cookie->session.principal.id;
     cookie->born_s = cookie->session.issued_s;
     cookie->left_s = cookie->born_s + COOKIE_AGE_S - now_s;
@@ -72,6 +86,17 @@ static void add_attributes(struct buf *headers, int64_t age_s, bool is_secure)
                is_secure ? "; Secure" : "");
 }
 
+/* An empty value removes the cookie. */
+static void set(struct buf *headers, const struct cookie *cookie, const char *name,
+                struct slice value, bool is_secure)
+{
+    for (int is_copy = 0; is_copy <= (int)cookie->has_copy; is_copy++) {
+        buf_printf(headers, "Set-Cookie: %s%s=", is_copy ? COOKIE_HOST_PREFIX : "", name);
+        buf_add(headers, value);
+        add_attributes(headers, value.len == 0 ? 0 : cookie->left_s, is_secure || is_copy);
+    }
+}
+
 void cookie_add(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
                 bool is_secure)
 {
@@ -79,23 +104,19 @@ void cookie_add(struct buf *headers, const struct token_keys *keys, const struct
     struct session session = cookie->session;
     session.issued_s = cookie->born_s;
     second_name(name, keys->secrets[0]);
-    buf_printf(headers, "Set-Cookie: %s=", cookie->is_apart ? name : plain_name);
-    token_add_cookie(headers, keys, &session);
-    add_attributes(headers, cookie->left_s, is_secure);
+    LOCAL_BUF(token, TOKEN_MAX);
+    token_add_cookie(&token, keys, &session);
+    set(headers, cookie, cookie->is_apart ? name : plain_name, buf_slice(&token), is_secure);
 }
 
 void cookie_forget(struct buf *headers, const struct token_keys *keys, const struct cookie *cookie,
                    bool is_secure)
 {
     char name[NAME_SIZE];
-    if (!cookie->is_apart) {
-        buf_printf(headers, "Set-Cookie: %s=", plain_name);
-        add_attributes(headers, 0, is_secure);
-    }
+    if (!cookie->is_apart) set(headers, cookie, plain_name, slice_of(""), is_secure);
     for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
         second_name(name, keys->secrets[i]);
-        buf_printf(headers, "Set-Cookie: %s=", name);
-        add_attributes(headers, 0, is_secure);
+        set(headers, cookie, name, slice_of(""), is_secure);
     }
 }
 
