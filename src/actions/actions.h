@@ -8,6 +8,9 @@ extern const struct action action_sign_in, action_join, action_reset, action_let
 extern const struct action action_check_reset_link;
 /* Why action_let_in has sent only a provider_refused. It may also send only a session_renewed. */
 extern const char let_in_no_access[];
+/* The account that belongs to this person, or NULL. */
+const struct account *let_in_account(const struct accounts *accounts,
+                                     const struct outsider *outsider);
 /* own.c: a person's own account */
 extern const struct action action_rename, action_set_status, action_change_password,
     action_check_password, action_end_session, action_make_token, action_end_token,

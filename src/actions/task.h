@@ -86,6 +86,7 @@ struct outsider { /* somebody whom a provider or a proxy has named */
     uint64_t proof;  /* links the caller's account: the number of its password, which was checked */
     uint64_t factor; /* number of the second factor whose code came with a reset link, or 0 */
     bool only_renews; /* the person has asked for nothing, so only task->session may go on */
+    bool was_refused; /* their last attempt failed a rule of accounts.oidc_allow */
 };
 
 struct task {

@@ -50,9 +50,21 @@ void project_audit(struct projecting *p)
     if (event->kind == EVENT_RESET_LINK_MADE) add_row(p, AUDIT_RESETS, short_id(&event->account));
     if (event->kind == EVENT_PURGE_BEGAN && slice_to_bytes(event->body, &purged, sizeof purged))
         add_row(p, AUDIT_PURGES, short_id(&purged));
+    struct audit_row refused = {.list = AUDIT_REFUSED, .person = short_id(&event->account)};
+    if (event->kind == EVENT_PROVIDER_REFUSED) tree_open(&p->tables[TABLE_AUDIT], &refused);
+    if (event->kind == EVENT_SESSION_BEGAN) tree_drop(&p->tables[TABLE_AUDIT], &refused);
 }
 
 /* ---- reading ---- */
+
+bool audit_is_refused(const struct projections *projections, const struct account *account)
+{
+    /* A refusal ends all sessions. The projection may lack the newest sign-in. */
+    if (account == NULL || account_first(account, CREDENTIAL_SESSION) != NULL) return false;
+    struct audit_row key = {.list = AUDIT_REFUSED, .person = short_id(&account->id)};
+    return account->refusal_number != 0 ||
+           tree_find(&projections->tables[TABLE_AUDIT], &key) != NULL;
+}
 
 bool audit_has(const struct projections *projections, const struct event *event)
 {

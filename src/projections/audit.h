@@ -19,5 +19,8 @@ struct audit {
  * administrators. Returns 0, ERR_DENIED or an error of the reader. */
 int audit_read(struct audit *audit, const struct projections *projections,
                struct event_reader *reader, const struct principal *principal);
+/* Has the provider refused the person since their last sign-in? Unlike the account, the projection
+ * also knows refusals from before FORMAT_REFUSALS. `account` may be NULL. */
+bool audit_is_refused(const struct projections *projections, const struct account *account);
 /* Is the event in AUDIT_CHANGES or AUDIT_SIGN_INS? */
 bool audit_has(const struct projections *projections, const struct event *event);

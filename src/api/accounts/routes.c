@@ -25,7 +25,6 @@ static void add_person(struct buf *out, const struct account *account)
     json_add_bool(out, "active", account->is_active);
     if (account_is_person(account))
         json_add_text(out, "signs_in_by", slice_from(way_names[list_way(account)]));
-    if (account->refusal_number != 0) json_add_bool(out, "refused", true);
     if (account->has_factor) json_add_bool(out, "second_factor", true);
     json_add_time(out, "created_at", account->created_ms);
     if (account->picture_number != 0) {
@@ -165,6 +164,8 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
     for (size_t end = place + PEOPLE_PAGE; place < list.count && place < end; place++) {
         json_open(body, NULL);
         add_person(body, list.items[place].account);
+        if (audit_is_refused(&ctx->thread->projections, list.items[place].account))
+            json_add_bool(body, "refused", true);
         buf_add_char(body, '}');
     }
     list_add_next(body, &list, place);
