@@ -2244,7 +2244,7 @@ components:
             slack_user_set, contact_set, slack_channel_set, time_set_back,
             pause_set, quiet_days_set,
             room_announcement_set, room_group_set, later_set, later_due,
-            guest_created, guest_invited, guest_role_set]
+            guest_created, guest_invited, guest_role_set, codes_guessed, settings_named]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}

@@ -19,7 +19,7 @@ let cluster, node, boss, ola;
 
 before(async () => {
   if (skip) return;
-  await team.start(StandIn, 1, ['--chat-rate', '0']);
+  await team.start(StandIn, 1, ['--chat-rate', '0', '--http-threads', '2']);
   await team.configure({
     allow: 'group:chat',
     env: {
@@ -170,8 +170,12 @@ test('each export and backup is one line, and so is a follower of the feed', lim
   const lines = await linesOf(async () => {
     for (const command of ['export', 'export', 'backup', 'backup'])
       await outputOf(cluster.cli([command, path.join(cluster.dir, randomUUID())]));
-    for (const host of [13, 14])
-      for (let seen = 1; seen < 5; seen++)
+    for (const [host, first] of [
+      [13, 0],
+      [13, 0],
+      [14, 1],
+    ])
+      for (let seen = first; seen < 5; seen++)
         await must(
           node,
           `GET /api/events?kinds=all&limit=1&wait=0s&after=${seen}`,
@@ -182,9 +186,8 @@ test('each export and backup is one line, and so is a follower of the feed', lim
     await operate(cluster, 'POST /api/cluster/join-tokens');
   });
   assert.deepEqual(lines, [
-    ...Array(2).fill('copy ok operator 127.0.0.1 GET /api/events'),
-    ...Array(2).fill('copy ok operator 127.0.0.1 GET /api/cluster/backup'),
-    'copy ok operator 192.0.2.13 GET /api/events',
+    ...Array(4).fill('copy ok operator 127.0.0.1 GET /api/cluster/backup'),
+    ...Array(2).fill('copy ok operator 192.0.2.13 GET /api/events'),
     'copy ok operator 192.0.2.14 GET /api/events',
     'copy ok operator 127.0.0.1 POST /api/cluster/join-tokens',
   ]);
