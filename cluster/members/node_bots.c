@@ -1,6 +1,7 @@
 #include "cluster/members/node_bots.h"
 
 #include "base/clock.h"
+#include "chat/all_accounts.h"
 #include "chat/permissions.h"
 #include "cluster/formats.h"
 #include "cluster/node_state.h"

@@ -11,6 +11,7 @@
 #include "actions/actions.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 
 enum { LOGIN_TRIES = 20, SUFFIX_MAX = 7 };
 
@@ -18,6 +19,13 @@ static void act_as(struct task *task, const struct sender_id *id)
 {
     task->account = *id;
     task->actor = (struct principal){.kind = PRINCIPAL_ACCOUNT, .id = *id};
+}
+
+/* Anybody can sign in with a browser that still has a guest's session. */
+static const struct account *find_any_login(struct task *task, struct slice typed)
+{
+    if (!task_take_login(task, typed)) return NULL;
+    return accounts_find_login(task->tables.accounts, slice_from(task->login));
 }
 
 /* ---- names ---- */
@@ -173,7 +181,7 @@ void plan_add_names(struct task *task)
 
 static void plan_sign_in(struct task *task)
 {
-    const struct account *account = task_find_login(task, task_field(task, "login"));
+    const struct account *account = find_any_login(task, task_field(task, "login"));
     if (account != NULL) act_as(task, &account->id);
     task_check_password(task, account);
     task_check_code(task, account);
@@ -322,9 +330,9 @@ static const struct account *find_namesake(struct task *task)
 {
     char stem[LOGIN_MAX + 1];
     const struct account *account = find_by_email(task);
-    if (account != NULL) return task_find_login(task, slice_from(account->login));
+    if (account != NULL) return find_any_login(task, slice_from(account->login));
     make_stem(stem, slice_from(task->outsider.person.login));
-    return task_find_login(task, slice_from(stem));
+    return find_any_login(task, slice_from(stem));
 }
 
 /* An erased account keeps its id, so its owner gets the next one. A proxy's login has only one. */

@@ -2,6 +2,7 @@
 #include "actions/actions.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "chat/token.h"
 
 enum {

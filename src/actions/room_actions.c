@@ -16,8 +16,9 @@ static bool fail_as_no_login(struct task *task, struct slice typed, const struct
     struct errmsg message;
     struct slice shown = text_valid(typed) ? text_beginning(typed, LOGIN_SHOWN_MAX) : slice_of("");
     const struct accounts *known = task->actor.kind == PRINCIPAL_BOT ? NULL : task->tables.accounts;
-    const struct account *named = accounts_find_namesake(known, shown, except);
-    const struct account *twin = named == NULL ? NULL : accounts_find_namesake(known, shown, named);
+    const struct account *named = accounts_find_namesake(known, task_reader(task), shown, except);
+    const struct account *twin =
+        named == NULL ? NULL : accounts_find_namesake(known, task_reader(task), shown, named);
     const char *hint = slice_find(shown, ' ') < shown.len ? " Put commas between logins." : "";
     if (twin != NULL)
         errmsg_set(&message, "'%.*s' may be @%s or @%s. Type the login of the person you mean.",
@@ -40,10 +41,12 @@ static const struct account *find_member(struct task *task, struct slice typed)
     struct sender_id bot;
     sender_id_of_bot(&bot, slice_skip(typed, slice_starts(typed, slice_of("@"))));
     const struct account *account = accounts_find(accounts, &bot);
+    if (!reader_sees_person(task_reader(task), account)) account = NULL;
     if ((account == NULL || !account->is_active) && task_take_login(task, typed))
-        account = accounts_find_login(accounts, slice_from(task->login));
-    if (account != NULL && (slice_is(typed, account->login) || slice_starts(typed, slice_of("@")) ||
-                            accounts_find_namesake(accounts, typed, account) == NULL))
+        account = task_find_login(task, typed);
+    if (account != NULL &&
+        (slice_is(typed, account->login) || slice_starts(typed, slice_of("@")) ||
+         accounts_find_namesake(accounts, task_reader(task), typed, account) == NULL))
         return account;
     fail_as_no_login(task, typed, account);
     return NULL;
@@ -51,13 +54,14 @@ static const struct account *find_member(struct task *task, struct slice typed)
 
 /* Finds the person with this whole name. Everybody can take any name, so it chooses nobody if
  * another account's name or login looks like it. */
-static const struct account *find_by_name(const struct accounts *accounts, struct slice typed)
+static const struct account *find_by_name(const struct task *task, struct slice typed)
 {
+    const struct accounts *accounts = task->tables.accounts;
     if (typed.len > NAME_MAX_BYTES || typed.at[0] == '@' || !text_valid(typed)) return NULL;
-    const struct account *named = accounts_find_namesake(accounts, typed, NULL);
+    const struct account *named = accounts_find_namesake(accounts, task_reader(task), typed, NULL);
     bool is_only = named != NULL && name_hash(account_name(named)) == name_hash(typed) &&
-                   accounts_find_namesake(accounts, typed, named) == NULL &&
-                   accounts_find_name(accounts, typed) == NULL;
+                   accounts_find_namesake(accounts, task_reader(task), typed, named) == NULL &&
+                   accounts_find_alike(accounts, task_reader(task), typed) == NULL;
     return is_only ? named : NULL;
 }
 
@@ -74,8 +78,7 @@ static bool take_member(struct task *task, struct choosing *choosing, struct sli
     if (++choosing->count > ID_LIST_MAX)
         return task_fail(task, 422, "too_many_members", "members",
                          "Add at most 400 people at a time.");
-    const struct account *account =
-        choosing->takes_names ? find_by_name(task->tables.accounts, typed) : NULL;
+    const struct account *account = choosing->takes_names ? find_by_name(task, typed) : NULL;
     if (account == NULL) account = find_member(task, typed);
     if (account == NULL) return false;
     if (account->is_active) return id_list_put(choosing->people, &account->id);
@@ -100,7 +103,8 @@ static bool take_line(struct task *task, struct choosing *choosing, struct slice
             struct slice pair =
                 slice_make(previous.at, (size_t)(typed.at - previous.at) + typed.len);
             if (pair.len <= NAME_MAX_BYTES && typed.at[0] != '@' &&
-                accounts_find_namesake(task->tables.accounts, pair, NULL) != NULL)
+                accounts_find_namesake(task->tables.accounts, task_reader(task), pair, NULL) !=
+                    NULL)
                 return fail_as_no_login(task, pair, NULL);
         }
         if (!take_member(task, choosing, typed)) return false;
@@ -278,6 +282,22 @@ static bool check_direct(struct task *task, struct id_list *people)
     return true;
 }
 
+/* A guest who is in the rooms of two customers must not reveal one to the other. */
+static bool check_introductions(struct task *task, const struct id_list *people)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    if (!account_is_guest(task_reader(task))) return true;
+    for (size_t i = 0; i < people->count; i++) {
+        const struct account *one = accounts_find(accounts, &people->ids[i]);
+        for (size_t k = 0; k < people->count; k++)
+            if (!reader_sees_person(one, accounts_find(accounts, &people->ids[k])))
+                return task_fail(task, 403, "forbidden", "members",
+                                 "A guest cannot introduce other guests to new people. Ask a "
+                                 "member to start this conversation.");
+    }
+    return true;
+}
+
 static void plan_direct(struct task *task)
 {
     struct id_list people;
@@ -285,7 +305,7 @@ static void plan_direct(struct task *task)
     if (!take_people(task, &people) || !check_direct(task, &people)) return;
     room_id_of_people(&id, task->tables.accounts, &people);
     task->room = private_key(task, &id);
-    if (catalog_find_id(task->tables.catalog, &id) == NULL &&
+    if (catalog_find_id(task->tables.catalog, &id) == NULL && check_introductions(task, &people) &&
         check_places(task, &people, &id, true))
         add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
 }

@@ -2,6 +2,7 @@
 #include "actions/actions.h"
 #include "actions/codes.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "config/config.h"
 
 enum { NAMED_MAX = 50, TEXT_MAX = 1024 + NAMED_MAX * (LOGIN_MAX + 2) };

@@ -132,10 +132,17 @@ bool task_take_login(struct task *task, struct slice typed)
     return typed.len <= LOGIN_MAX && login_is_valid(slice_make(task->login, typed.len));
 }
 
+const struct account *task_reader(const struct task *task)
+{
+    return principal_reader(task->tables.accounts, &task->actor);
+}
+
 const struct account *task_find_login(struct task *task, struct slice typed)
 {
     if (!task_take_login(task, typed)) return NULL;
-    return accounts_find_login(task->tables.accounts, slice_from(task->login));
+    const struct account *found =
+        accounts_find_exact(task->tables.accounts, task_reader(task), slice_from(task->login));
+    return account_is_person(found) ? found : NULL;
 }
 
 bool task_take_room(struct task *task)

@@ -161,7 +161,9 @@ struct slice task_field(const struct task *task, const char *name);
 /* Copies a login in lower case, without blanks around it or an "@" before it. Returns false if it
  * is invalid. */
 bool task_take_login(struct task *task, struct slice typed);
-/* Calls task_take_login, and returns the account with that login, or NULL. */
+/* The principal_reader of the actor. */
+const struct account *task_reader(const struct task *task);
+/* Calls task_take_login, and returns the person with that login if the actor sees them. */
 const struct account *task_find_login(struct task *task, struct slice typed);
 /* Fails the task and returns false unless the actor may read task->room. */
 bool task_take_room(struct task *task);

@@ -5,6 +5,7 @@
 #include "auth/proxy_login.h"
 #include "base/clock.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "chat/file_tokens.h"
 #include "chat/outcome.h"
 #include "config/admin.h"

@@ -1,5 +1,6 @@
 #include "chat/account_rules.h"
 
+#include "chat/all_accounts.h"
 #include "chat/body.h"
 #include "chat/permissions.h"
 

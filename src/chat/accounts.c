@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/sorted.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "chat/markup/names.h"
 #include "chat/permissions.h"
 
@@ -377,20 +378,49 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
     return NULL;
 }
 
-static const struct account *find_only(const struct accounts *accounts, size_t call, uint64_t hash)
+const struct account *accounts_next(const struct accounts *accounts, const struct account *reader,
+                                    const struct room_id *room, size_t *place)
+{
+    while (*place < accounts_count(accounts)) {
+        const struct account *account = accounts_at(accounts, (*place)++);
+        if (room != NULL && account_membership(account, room) == NULL) continue;
+        if (reader_sees_person(reader, account)) return account;
+    }
+    return NULL;
+}
+
+const struct account *accounts_find_alike(const struct accounts *accounts,
+                                          const struct account *reader, struct slice name)
+{
+    const struct account *alike = accounts_find_name(accounts, name);
+    return reader_sees_person(reader, alike) ? alike : NULL;
+}
+
+const struct account *accounts_find_exact(const struct accounts *accounts,
+                                          const struct account *reader, struct slice login)
+{
+    if (login.len == 0 || login.len > LOGIN_MAX || !text_valid(login)) return NULL;
+    const struct account *alike = accounts_find_alike(accounts, reader, login);
+    return alike != NULL && slice_is(login, alike->login) ? alike : NULL;
+}
+
+static const struct account *find_only(const struct accounts *accounts,
+                                       const struct account *reader, size_t call, uint64_t hash)
 {
     const struct account *found = NULL;
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         if (accounts->entries[i].calls[call] != hash) continue;
+        if (!reader_sees_person(reader, accounts_at(accounts, i))) continue;
         if (found != NULL) return NULL;
         found = accounts_at(accounts, i);
     }
     return found;
 }
 
-const struct account *accounts_find_named(const struct accounts *accounts, uint64_t hash)
+const struct account *accounts_find_named(const struct accounts *accounts,
+                                          const struct account *reader, uint64_t hash)
 {
-    return find_only(accounts, BY_NAME, hash);
+    return find_only(accounts, reader, BY_NAME, hash);
 }
 
 size_t accounts_count_named(const struct accounts *accounts, uint64_t hash)
@@ -401,9 +431,10 @@ size_t accounts_count_named(const struct accounts *accounts, uint64_t hash)
     return count;
 }
 
-const struct account *accounts_find_by_login(const struct accounts *accounts, uint64_t hash)
+const struct account *accounts_find_by_login(const struct accounts *accounts,
+                                             const struct account *reader, uint64_t hash)
 {
-    return find_only(accounts, BY_LOGIN, hash);
+    return find_only(accounts, reader, BY_LOGIN, hash);
 }
 
 enum { SIEVE_SIZE = 2048, GRADES = 1 + CALLS /* a folded match, then each exact call */ };
@@ -427,8 +458,9 @@ static size_t rank_of(const struct entry *entry, const struct name_end *ends, si
     return rank;
 }
 
-size_t accounts_find_called(const struct accounts *accounts, const struct name_end *ends,
-                            size_t count, const struct room_id *room, const struct account **person)
+size_t accounts_find_called(const struct accounts *accounts, const struct account *reader,
+                            const struct name_end *ends, size_t count, const struct room_id *room,
+                            const struct account **person)
 {
     bool sieve[SIEVE_SIZE] = {false}; /* spares most entries the comparison with each end */
     size_t best = 0;
@@ -439,7 +471,7 @@ size_t accounts_find_called(const struct accounts *accounts, const struct name_e
         size_t rank = 2 * rank_of(&accounts->entries[i], ends, count, sieve);
         if (rank == 0) continue;
         if (account_membership(accounts_at(accounts, i), room) != NULL) rank++;
-        if (rank < best) continue;
+        if (rank < best || !reader_sees_person(reader, accounts_at(accounts, i))) continue;
         *person = rank > best ? accounts_at(accounts, i) : NULL;
         best = rank;
     }
@@ -454,27 +486,31 @@ static bool name_begins(const struct account *person, const struct name_end *end
     return false;
 }
 
-bool accounts_has_other_named(const struct accounts *accounts, const struct name_end *ends,
-                              size_t count, const struct account *person, uint64_t number)
+bool accounts_has_other_named(const struct accounts *accounts, const struct account *reader,
+                              const struct name_end *ends, size_t count,
+                              const struct account *person, uint64_t number)
 {
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         if (accounts->entries[i].stem != ends[1].folded) continue;
         const struct account *other = accounts_at(accounts, i);
         assert(other != NULL);
-        if (other->name_number < number && name_begins(other, &ends[count - 1]))
+        if (other->name_number < number && name_begins(other, &ends[count - 1]) &&
+            reader_sees_person(reader, other))
             return !name_begins(person, &ends[count - 1]);
     }
     return false;
 }
 
-const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
+const struct account *accounts_find_namesake(const struct accounts *accounts,
+                                             const struct account *reader, struct slice name,
                                              const struct account *except)
 {
     uint64_t look = look_of(name);
     for (size_t i = 0; i < accounts_count(accounts); i++) {
         if (accounts->entries[i].name_look != look) continue;
         const struct account *account = accounts_at(accounts, i);
-        if (account != except && account_is_person(account)) return account;
+        if (account != except && account_is_person(account) && reader_sees_person(reader, account))
+            return account;
     }
     return NULL;
 }
@@ -497,10 +533,11 @@ bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *
 {
     const struct entry *own = find_entry(accounts, id);
     if (own == NULL || own->name_look == 0) return false;
+    if (account_is_guest(account_of(own->account))) return true;
     for (size_t i = 0; i < accounts->count; i++) {
         const struct entry *other = &accounts->entries[i];
         bool is_alike = other->name_look == own->name_look || other->login_look == own->name_look;
-        if (is_alike && other != own) return true;
+        if (is_alike && other != own && !account_is_guest(account_of(other->account))) return true;
     }
     return false;
 }

@@ -24,7 +24,6 @@ struct accounts *accounts_of_list(struct slice list);
 /* Does the cluster require accounts? If not, it is open, and the table has only bots. */
 bool accounts_enabled(const struct accounts *accounts);
 size_t accounts_count(const struct accounts *accounts); /* including those that are not active */
-const struct account *accounts_at(const struct accounts *accounts, size_t place);
 size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
 /* Counts the active people and bots in a room. It is 0 for a direct conversation. */
 size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room);
@@ -42,46 +41,48 @@ bool accounts_changed(struct id_list *ids, const struct accounts *before,
 
 const struct account *accounts_operator(const struct accounts *accounts);
 const struct account *accounts_find(const struct accounts *accounts, const struct sender_id *id);
-/* Finds a person, active or not. */
-const struct account *accounts_find_login(const struct accounts *accounts, struct slice login);
-const struct account *accounts_find_identity(const struct accounts *accounts,
-                                             struct slice identity);
-/* Finds the person or bot that had this id in Slack, even a deactivated or erased one. */
-const struct account *accounts_find_slack(const struct accounts *accounts, struct slice id);
-/* Finds the only person with this address, active or not. Ignores the case of ASCII letters. */
-const struct account *accounts_find_email(const struct accounts *accounts, struct slice email);
-/* Finds the active bot with this token digest. Compares in constant time. */
-const struct account *accounts_find_bot(const struct accounts *accounts,
-                                        const uint8_t digest[SHA256_SIZE]);
-/* Finds the person whose login, or the active bot or operator whose name, looks like `name`.
- * Ignores case and width, and takes similar letters for the same, such as l and I. */
-const struct account *accounts_find_name(const struct accounts *accounts, struct slice name);
 
 /* May this sender use this name? Only an active bot may use its name, or one that looks like it. */
 bool accounts_allow(const struct accounts *accounts, struct slice name,
                     const struct sender_id *sender_id);
+/* Must pages add this person's login, because their name looks like another name or login? A guest
+ * always gets it and is nobody's twin, or they could find hidden people by trying names. */
+bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *id);
+
+/* ---- for these, an account exists only if reader_sees_person (permissions.h) says so ---- */
+
+/* Returns the next member of `room`, or the next of all accounts if `room` is NULL. Returns NULL
+ * after the last. `place` is 0 before the first call. */
+const struct account *accounts_next(const struct accounts *accounts, const struct account *reader,
+                                    const struct room_id *room, size_t *place);
+/* Finds the account whose login looks like `name`, as accounts_find_name does. */
+const struct account *accounts_find_alike(const struct accounts *accounts,
+                                          const struct account *reader, struct slice name);
+/* Finds the person with exactly this login, active or not, or the active bot with this name. */
+const struct account *accounts_find_exact(const struct accounts *accounts,
+                                          const struct account *reader, struct slice login);
 /* Finds the only active person whose display name has this name_hash. */
-const struct account *accounts_find_named(const struct accounts *accounts, uint64_t hash);
-/* Counts the active people whose display name has this name_hash. */
-size_t accounts_count_named(const struct accounts *accounts, uint64_t hash);
+const struct account *accounts_find_named(const struct accounts *accounts,
+                                          const struct account *reader, uint64_t hash);
 /* Finds the active person or bot whose login has this name_hash. */
-const struct account *accounts_find_by_login(const struct accounts *accounts, uint64_t hash);
+const struct account *accounts_find_by_login(const struct accounts *accounts,
+                                             const struct account *reader, uint64_t hash);
 /* Returns the length of the longest of `ends` (markup/names.h) that names an active account, or 0.
  * A login comes before a whole name, that before a first name, and that before any of them that
  * matches only after name_fold. Then the members of `room` come first. Sets `person` to NULL if
  * several are left. */
-size_t accounts_find_called(const struct accounts *accounts, const struct name_end *ends,
-                            size_t count, const struct room_id *room,
+size_t accounts_find_called(const struct accounts *accounts, const struct account *reader,
+                            const struct name_end *ends, size_t count, const struct room_id *room,
                             const struct account **person);
 /* Do `ends`, two or more, begin another active person's name, but not that of `person`? Only names
  * that were set before the event `number` count. */
-bool accounts_has_other_named(const struct accounts *accounts, const struct name_end *ends,
-                              size_t count, const struct account *person, uint64_t number);
+bool accounts_has_other_named(const struct accounts *accounts, const struct account *reader,
+                              const struct name_end *ends, size_t count,
+                              const struct account *person, uint64_t number);
 /* Finds a person other than `except` whose display name looks like `name`, active or not. */
-const struct account *accounts_find_namesake(const struct accounts *accounts, struct slice name,
+const struct account *accounts_find_namesake(const struct accounts *accounts,
+                                             const struct account *reader, struct slice name,
                                              const struct account *except);
-/* Does this person's display name look like another account's name or login? */
-bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *id);
 
 /* ---- who sent an event ---- */
 

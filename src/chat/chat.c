@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "chat/body.h"
 #include "chat/bot_rooms.h"
 #include "chat/changes.h"

@@ -199,7 +199,8 @@ static inline struct slice message_text(const struct event *event)
 /* The text of a message or an edit as it was sent. */
 static inline struct wording event_wording(const struct event *event)
 {
-    return (struct wording){event->body, event->mentions, event->number, is_only_in_thread(event)};
+    return (struct wording){event->body, event->mentions, event->number, is_only_in_thread(event),
+                            event->sender_id};
 }
 
 /* The largest size of an encoded event. */

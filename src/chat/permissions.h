@@ -65,6 +65,12 @@ bool has_lost_a_room(const struct accounts *before, const struct accounts *after
 /* Direct conversations, and the room of a bot's first message, need no such permission. */
 bool may_create_rooms(const struct accounts *accounts, const struct principal *principal,
                       struct restrictions restrictions);
+/* May the reader learn that this person or bot exists? A guest sees only themselves and those who
+ * share a room or a direct conversation with them. False if `person` is NULL. */
+bool reader_sees_person(const struct account *reader, const struct account *person);
+/* The same for a principal. */
+bool may_see_person(const struct accounts *accounts, const struct principal *principal,
+                    const struct account *person);
 /* Checks a command without its subject's state. */
 enum chat_rejection may_send(const struct principal *principal, const struct command *command);
 /* Does it start a direct conversation? Bots may manage rooms in no other way. */

@@ -1,6 +1,7 @@
 #include "chat/room_rules.h"
 
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 
 struct judging {

@@ -235,11 +235,12 @@ static bool find_direct(const struct room_card **card, const struct catalog *cat
                         const struct accounts *accounts, const struct sender_id *reader,
                         struct slice name)
 {
-    const struct account *person = accounts_find_login(accounts, name);
+    const struct account *me = accounts_find(accounts, reader);
+    const struct account *person = accounts_find_exact(accounts, me, name);
     struct name_end whole = {.hash = name_hash(name), .len = name.len};
     struct id_list people = {.count = 0};
     struct room_id id = {0};
-    if (person == NULL) accounts_find_called(accounts, &whole, 1, &id, &person);
+    if (person == NULL) accounts_find_called(accounts, me, &whole, 1, &id, &person);
     if (person == NULL) return false;
     id_list_put(&people, reader);
     id_list_put(&people, &person->id);
@@ -256,15 +257,17 @@ static bool begins_a_word(struct slice name, struct slice wanted)
 }
 
 /* Does an account's name have these whole words, in this order? */
-static bool is_in_a_name(const struct accounts *accounts, struct slice words)
+static bool is_in_a_name(const struct accounts *accounts, const struct account *reader,
+                         struct slice words)
 {
     LOCAL_BUF(wanted, SEARCH_FOLD_FACTOR * (size_t)SEARCH_BYTES_MAX);
     LOCAL_BUF(name, SEARCH_FOLD_FACTOR * (size_t)NAME_MAX_BYTES);
     text_fold_typed(&wanted, words);
     buf_add_char(&wanted, ' ');
-    for (size_t i = 0; i < accounts_count(accounts); i++) {
+    const struct account *person;
+    for (size_t place = 0; (person = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
         buf_reset(&name);
-        text_fold_typed(&name, account_name(accounts_at(accounts, i)));
+        text_fold_typed(&name, account_name(person));
         buf_add_char(&name, ' ');
         if (begins_a_word(buf_slice(&name), buf_slice(&wanted))) return true;
     }
@@ -272,14 +275,15 @@ static bool is_in_a_name(const struct accounts *accounts, struct slice words)
 }
 
 /* Moves "Nair" in "from:Priya Nair" from the words to the sender, if somebody has that name. */
-static void take_surnames(struct search *search, const struct accounts *accounts)
+static void take_surnames(struct search *search, const struct accounts *accounts,
+                          const struct account *reader)
 {
     struct search_word *next = search->words + search->after_from;
     LOCAL_BUF(name, sizeof search->bytes + SEARCH_WORDS_MAX);
     buf_add(&name, search->from.text);
     while (search->after_from < search->words_count && !next->is_phrase) {
         buf_printf(&name, " %.*s", (int)next->text.len, next->text.at);
-        if (!is_in_a_name(accounts, buf_slice(&name))) return;
+        if (!is_in_a_name(accounts, reader, buf_slice(&name))) return;
         search->from = keep_folded(search, buf_slice(&name), false);
         search->words_count--;
         memmove(next, next + 1, (search->words_count - search->after_from) * sizeof *next);
@@ -299,7 +303,8 @@ int search_set_reader(struct search *search, const struct sender_id *reader,
                            "After in:@, write a login, or a name that exactly one person has.");
     }
     if (card != NULL) search->room = card->key;
-    if (search->from.text.len > 0 && !search->is_from_me) take_surnames(search, accounts);
+    if (search->from.text.len > 0 && !search->is_from_me)
+        take_surnames(search, accounts, accounts_find(accounts, reader));
     search->accounts = accounts;
     search->me = *reader;
     return 0;

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "import/import.h"
 
 enum { PEOPLE_MAX = ACCOUNTS_MAX - 1 }; /* the operator has an account, too */

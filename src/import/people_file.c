@@ -12,6 +12,7 @@
 #include "base/encoding.h"
 #include "base/file.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "import/import.h"
 
 enum { PEOPLE_FILE_MAX = 32 * 1024 * 1024, FIRST_LINE_MAX = 4096 };

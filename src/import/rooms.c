@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/sorted.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 #include "import/import.h"
 #include "slack/message.h"

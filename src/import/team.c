@@ -3,6 +3,7 @@
  * The backup's accounts and members stay, unless Slack has taken their access away since. */
 #include "base/clock.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "chat/room_rules.h"
 #include "import/import.h"
 
@@ -24,7 +25,7 @@ static void warn_of_namesake(struct import *import, const struct person *person)
     const struct accounts *accounts = import->chat->accounts;
     const struct account *other = accounts_find_login(accounts, slice_from(person->wanted));
     if (other == NULL)
-        other = accounts_find_namesake(accounts, slice_from(people_full_name(person)), NULL);
+        other = accounts_find_namesake(accounts, NULL, slice_from(people_full_name(person)), NULL);
     if (other == NULL || other->slack_id[0] != '\0') return;
     people_warn(import, person);
     buf_printf(&import->warnings,

@@ -38,7 +38,7 @@ void belonging_go_to(struct live *live, struct slice room)
 void belonging_open_direct(struct live_event *event)
 {
     struct live *live = event->live;
-    const struct account *other = person_find(page_accounts(live->host), event->params);
+    const struct account *other = person_find(live, event->params);
     if (page_account(live) == NULL || other == NULL) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(live->host), page_account(live), other);
@@ -77,6 +77,7 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
 
 struct misses {
     const struct accounts *accounts;
+    const struct account *writer;
     const struct room_card *closed; /* the room, if people can be added to it and it is private */
     const struct room_card *direct; /* the room, if it is a direct conversation */
     struct id_list outsiders;
@@ -107,7 +108,8 @@ static void take_part(void *owner, const struct part *part)
         misses->has_writer = true;
     }
     if (!part->is_unreached || misses->names_count > UNREACHED_MAX) return;
-    const struct account *alike = accounts_find_name(misses->accounts, part_name(part));
+    const struct account *alike =
+        accounts_find_alike(misses->accounts, misses->writer, part_name(part));
     if (account_is_bot(alike)) return; /* before data format 4, it reads its name in the text */
     add_name(misses, part->text);
     *(name_is_everybody(part_name(part)) ? &misses->has_everybody : &misses->has_person) = true;
@@ -155,10 +157,11 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
     bool has_text = command->kind == EVENT_MESSAGE_SENT || command->kind == EVENT_MESSAGE_EDITED;
     if (!has_text || card == NULL || !slice_equal(command->room, card->key)) return;
     LOCAL_BUF(names, TEXT_MAX);
-    struct misses misses = {.accounts = page_accounts(live->host), .names = &names};
+    struct misses misses = {page_accounts(live->host), page_account(live), .names = &names};
     struct wording wording = {.text = command->text,
                               .mentions = command->mentions,
                               .number = UINT64_MAX,
+                              .writer = command->sender_id,
                               .has_no_audience = command->thread != 0 && !command->is_broadcast};
     if (card_is_direct(card))
         misses.direct = card;

@@ -125,7 +125,7 @@ static void add_rooms(struct buf *out, const struct directory_query *query, bool
     json_open_array(out, are_groups ? "groups" : "rooms");
     for (size_t i = 0; i < ranking.count; i++) {
         card = ranking.best[i].item;
-        if (are_groups && group_name_is_taken(query->accounts, card->name)) continue;
+        if (are_groups && group_name_is_taken(query->accounts, query->reader, card->name)) continue;
         begin_item(out, card->name, card->path);
         if (are_groups) add_group_size(out, query->accounts, card);
         buf_add_char(out, '}');
@@ -209,17 +209,19 @@ static unsigned rank_person(struct ranking *ranking, const struct account *accou
 static void rank_people(struct ranking *ranking, const struct directory_query *query)
 {
     ranking_init(ranking, query->typed);
-    for (size_t i = 0; i < accounts_count(query->accounts); i++) {
-        const struct account *account = accounts_at(query->accounts, i);
+    const struct account *account;
+    for (size_t i = 0;
+         (account = accounts_next(query->accounts, query->reader, NULL, &i)) != NULL;) {
         offer(ranking, (struct found){account, rank_person(ranking, account, query),
                                       slice_from(account->login)});
     }
 }
 
-bool directory_has_person(const struct accounts *accounts, struct slice typed)
+bool directory_has_person(const struct accounts *accounts, const struct account *reader,
+                          struct slice typed)
 {
     struct ranking ranking;
-    rank_people(&ranking, &(struct directory_query){.accounts = accounts, .typed = typed});
+    rank_people(&ranking, &(struct directory_query){accounts, .reader = reader, .typed = typed});
     ranking_close(&ranking);
     return ranking.count > 0;
 }

@@ -38,7 +38,8 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
 void directory_add_people(struct buf *out, const struct directory_query *query);
 
 /* Would directory_add_people find anybody? */
-bool directory_has_person(const struct accounts *accounts, struct slice typed);
+bool directory_has_person(const struct accounts *accounts, const struct account *reader,
+                          struct slice typed);
 
 /* Appends the key of the direct conversation between two accounts. */
 void directory_add_direct(struct buf *key, const struct accounts *accounts,

@@ -207,7 +207,8 @@ static void find_room(struct live *live, const struct account *account, struct s
         return;
     }
     LOCAL_BUF(path, HTTP_LINE_MAX);
-    bool is_person = !is_ambiguous && directory_has_person(page_accounts(live->host), typed);
+    bool is_person =
+        !is_ambiguous && directory_has_person(page_accounts(live->host), account, typed);
     buf_add(&path, is_person ? slice_of("/-/people?q=") : slice_of("/-/rooms?q="));
     text_escape_url(&path, text_beginning(typed, ROOM_TITLE_MAX));
     live_redirect(live, buf_slice(&path));

@@ -76,14 +76,13 @@ static void fill_rows(struct members_view *view, const struct room_card *card,
                       const struct live *live, struct arena *arena)
 {
     const struct accounts *accounts = page_accounts(live->host);
-    const struct account *me = page_account(live);
+    const struct account *me = page_account(live), *member;
     const struct account **all = mem_new_array(accounts_count(accounts), sizeof(void *));
     bool may_remove = view->may_add && room_is_managed_by(accounts, card, me);
-    size_t count = 0;
+    size_t count = 0, place = 0;
     LOCAL_BUF(text, TEXT_MAX);
-    for (size_t i = 0; i < accounts_count(accounts); i++)
-        if (account_membership(accounts_at(accounts, i), &card->id) != NULL)
-            all[count++] = accounts_at(accounts, i);
+    while ((member = accounts_next(accounts, me, &card->id, &place)) != NULL)
+        all[count++] = member;
     qsort(all, count, sizeof(void *), by_name);
     view->has_more = count > ROWS_MAX;
     view->rows_count = view->has_more ? ROWS_MAX : count;

@@ -47,22 +47,19 @@ void person_add_face(struct buf *out, const struct live_host *host, const struct
     buf_add(out, slice_of("</span>"));
 }
 
-const struct account *person_find_login(const struct accounts *accounts, struct slice login)
+const struct account *person_find(const struct live *live, const struct params *params)
 {
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct account *reader = page_account(live);
     const struct account *found =
-        login.len > 0 && login.len <= LOGIN_MAX ? accounts_find_name(accounts, login) : NULL;
-    return found != NULL && slice_is(login, found->login) ? found : NULL;
-}
-
-const struct account *person_find(const struct accounts *accounts, const struct params *params)
-{
-    const struct account *found = person_find_login(accounts, params_get(params, "login"));
+        accounts_find_exact(accounts, reader, params_get(params, "login"));
     struct slice wanted = params_get(params, "mark");
+    if (found != NULL || wanted.len == 0) return found;
     LOCAL_BUF(mark, PERSON_MARK + 8);
-    for (size_t i = 0; found == NULL && wanted.len > 0 && i < accounts_count(accounts); i++) {
+    for (size_t place = 0; (found = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
         buf_reset(&mark);
-        side_add_mark(&mark, &accounts_at(accounts, i)->id);
-        if (slice_equal(buf_slice(&mark), wanted)) found = accounts_at(accounts, i);
+        side_add_mark(&mark, &found->id);
+        if (slice_equal(buf_slice(&mark), wanted)) break;
     }
     return account_is_person(found) || account_is_bot(found) ? found : NULL;
 }
@@ -117,7 +114,7 @@ void person_fill_card(struct person_card *card, const struct live *live, const s
     *card = (struct person_card){.state = NULL};
     struct shown_person *shown = &live->reader->shown[place];
     *shown = (struct shown_person){.state = PERSON_OFFLINE};
-    if (person == NULL || page_account(live) == NULL) return;
+    if (page_account(live) == NULL || !reader_sees_person(page_account(live), person)) return;
     *shown = (struct shown_person){*id, presence_of(live->host, id)};
     LOCAL_BUF(text, TEXT_MAX);
     person_add_face(&text, live->host, person);

@@ -32,10 +32,8 @@ bool person_awaits_room(const struct account *account);
 bool person_is_online(const struct live_host *host, const struct sender_id *id);
 /* Appends the picture in a <span class="face">, which has the class "online" or "gone". */
 void person_add_face(struct buf *out, const struct live_host *host, const struct account *account);
-/* Finds the person with exactly this login, or the active bot with this name. Else returns NULL. */
-const struct account *person_find_login(const struct accounts *accounts, struct slice login);
 /* Finds a person or bot by the field "login", or by "mark" (side_add_mark). May return NULL. */
-const struct account *person_find(const struct accounts *accounts, const struct params *params);
+const struct account *person_find(const struct live *live, const struct params *params);
 
 /* Both have the page refreshed when time outdates what they fill in. `id` may be NULL. */
 void person_fill_card(struct person_card *card, const struct live *live, const struct sender_id *id,

@@ -220,7 +220,8 @@ static void on_direct(struct live_event *event)
     struct slice login = json_text(event->payload, "login");
     if (channel->waits.count >= EVENTS_PENDING_MAX || user_of(channel) == NULL || login.len == 0)
         return;
-    const struct account *other = person_find_login(page_accounts(channel->host), login);
+    const struct account *other =
+        accounts_find_exact(page_accounts(channel->host), user_of(channel), login);
     if (other == NULL) return;
     LOCAL_BUF(key, ROOM_MAX);
     directory_add_direct(&key, page_accounts(channel->host), user_of(channel), other);

@@ -107,8 +107,8 @@ static void fill_style(struct visitor_view *view, const struct visitor *visitor,
 
 static bool is_alone(const struct accounts *accounts, const struct account *reader)
 {
-    for (size_t i = 0; i < accounts_count(accounts); i++) {
-        const struct account *other = accounts_at(accounts, i);
+    const struct account *other;
+    for (size_t place = 0; (other = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
         if (other != reader && account_is_person(other) && !account_is_unfinished(other))
             return false;
     }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/sorted.h"
+#include "chat/all_accounts.h"
 #include "chat/marker.h"
 #include "chat/permissions.h"
 #include "projections/later.h"

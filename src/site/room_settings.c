@@ -67,11 +67,9 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
     const struct accounts *accounts = page->ctx->accounts;
     bool is_private = room_is_private(card->key);
     view->needs_member = is_private || card->state.is_announcement;
-    for (size_t i = 0; is_private && i < accounts_count(accounts); i++) {
-        const struct account *account = accounts_at(accounts, i);
-        view->has_bots |=
-            account->role == ROLE_BOT && account_membership(account, &card->id) != NULL;
-    }
+    const struct account *me = principal_reader(accounts, &page->ctx->caller.principal);
+    for (size_t place = 0; is_private && place < accounts_count(accounts);)
+        view->has_bots |= account_is_bot(accounts_next(accounts, me, &card->id, &place));
     buf_printf(&page->text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
     if (!is_private) buf_add(&page->text, slice_of(CHANNEL_PUBLIC));
     text_escape_url(&page->text, card->key);
@@ -97,7 +95,7 @@ static void fill(struct form_page *page, struct room_settings_page *view,
         .may_manage = !card_is_direct(card) && room_is_managed_by(ctx->accounts, card, me),
         .chooses_default = is_open && me->role == ROLE_ADMIN,
         .chooses_group = is_open,
-        .is_name_taken = is_open && group_name_is_taken(ctx->accounts, card->name)};
+        .is_name_taken = is_open && group_name_is_taken(ctx->accounts, me, card->name)};
     if (view->typed_name.len == 0) view->typed_name = card->name;
     fill_kind(page, view, card);
     fill_retention(page, view, card);

@@ -84,7 +84,7 @@ void site_add_cookie(struct request_context *ctx, const struct cookie *cookie)
 bool site_is_bot_name(const struct request_context *ctx, struct slice name)
 {
     const struct accounts *accounts = ctx->thread->accounts;
-    return !accounts_enabled(accounts) && accounts_find_name(accounts, name) != NULL;
+    return !accounts_enabled(accounts) && accounts_find_alike(accounts, NULL, name) != NULL;
 }
 
 /* ---- redirects ---- */

@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "chat/all_accounts.h"
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"

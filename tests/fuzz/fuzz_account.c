@@ -4,6 +4,7 @@
 
 #include "actions/codes.h"
 #include "base/duration.h"
+#include "chat/all_accounts.h"
 #include "chat/credentials.h"
 #include "chat/deletions.h"
 #include "fuzz.h"

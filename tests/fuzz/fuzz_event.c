@@ -14,6 +14,7 @@
 #include "base/checksum.h"
 #include "base/json.h"
 #include "base/mem.h"
+#include "chat/all_accounts.h"
 #include "chat/chat.h"
 #include "chat/permissions.h"
 #include "fuzz.h"

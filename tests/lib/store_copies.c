@@ -1,6 +1,7 @@
 #include "store_copies.h"
 
 #include "base/json.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 #include "chat/event_json.h"
 #include "declared.h"

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "chat/all_accounts.h"
 #include "chat/permissions.h"
 #include "chat/room.h"
 #include "users_inside.h"

@@ -2,6 +2,7 @@
  * webhooks' cursors. */
 #include <stdio.h>
 
+#include "chat/all_accounts.h"
 #include "cluster/formats.h"
 #include "nodes.h"
 

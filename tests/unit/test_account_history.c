@@ -5,6 +5,7 @@
 
 #include "account_fixture.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 #include "projections/audit.h"
 #include "projections/replay.h"

@@ -3,6 +3,7 @@
 
 #include "account_fixture.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "declared.h"
 
 #define EXPECT(rejection, ...)                                          \

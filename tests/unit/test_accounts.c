@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "chat/account_rules.h"
+#include "chat/all_accounts.h"
 #include "chat/event_json.h"
 #include "damaged_store.h"
 

@@ -8,7 +8,7 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "chat/accounts.h"
+#include "chat/all_accounts.h"
 
 static void add(struct buf *list, const char *name, const char *token)
 {

@@ -4,6 +4,7 @@
 
 #include "account_fixture.h"
 #include "base/mem.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 #include "store/sweep.h"
 #include "store/wipe.h"

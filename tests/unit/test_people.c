@@ -9,6 +9,7 @@
 
 #include "base/little_endian.h"
 #include "base/mem.h"
+#include "chat/all_accounts.h"
 #include "chat/markup/people.h"
 #include "pages/markup.h"
 

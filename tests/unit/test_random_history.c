@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "account_fixture.h"
+#include "chat/all_accounts.h"
 #include "declared.h"
 #include "store_copies.h"
 

@@ -142,10 +142,10 @@ static void a_group_has_only_active_people_and_yields_to_a_name(void **state)
     must_act_in(fixture, "design", OLA, EVENT_ROOM_ARCHIVED, "yes");
     assert_reaches(fixture, "@design", 0);
     must_act_in(fixture, "design", OLA, EVENT_ROOM_ARCHIVED, "no");
-    assert_false(group_name_is_taken(fixture->chat.accounts, slice_of("design")));
+    assert_false(group_name_is_taken(fixture->chat.accounts, NULL, slice_of("design")));
     must_act(fixture, LISA, EVENT_NAME_SET, LISA, "Design Berg");
     assert_reaches(fixture, "@design", 1u << LISA);
-    assert_true(group_name_is_taken(fixture->chat.accounts, slice_of("design")));
+    assert_true(group_name_is_taken(fixture->chat.accounts, NULL, slice_of("design")));
 }
 
 static void too_many_members_are_refused_and_a_repeat_is_free(void **state)

@@ -5,6 +5,7 @@
 #include "api/access.h"
 #include "base/json.h"
 #include "base/mem.h"
+#include "chat/all_accounts.h"
 #include "node/worker/web_thread.h"
 
 const struct field list_fields[] = {{.name = "after"}, {0}};

@@ -4,6 +4,7 @@
 #include "api/slack/post.h"
 #include "base/ascii.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
 #include "chat/room_rules.h"
 #include "node/worker/history.h"

@@ -1,6 +1,7 @@
 #include "api/slack/ids.h"
 
 #include "base/text.h"
+#include "chat/all_accounts.h"
 
 const struct account *slack_find_user(const struct accounts *accounts, struct slice id)
 {

@@ -94,7 +94,7 @@ static bool may_be_group(void *owner, struct slice text)
     struct post *post = owner;
     if (post->names++ >= LOOKUPS_MAX) return true;
     size_t len = group_find(post->thread->catalog, NULL, text).len;
-    return len > 0 && !group_name_is_taken(post->thread->accounts, slice_first(text, len));
+    return len > 0 && !group_name_is_taken(post->thread->accounts, NULL, slice_first(text, len));
 }
 
 /* Adds the name that the tool gives itself, unless readers see it anyway. */

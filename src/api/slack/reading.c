@@ -6,6 +6,7 @@
 #include "api/slack/lookup.h"
 #include "api/slack/objects.h"
 #include "base/mem.h"
+#include "chat/all_accounts.h"
 #include "node/worker/history.h"
 #include "node/worker/rooms.h"
 #include "slack/message.h"

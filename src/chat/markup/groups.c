@@ -1,6 +1,7 @@
 #include "chat/markup/groups.h"
 
 #include "base/text.h"
+#include "chat/all_accounts.h"
 
 static void try_name(struct group *best, const struct catalog *catalog,
                      const struct account *writer, struct slice text, size_t len)
@@ -42,12 +43,13 @@ void group_add_members(struct buf *ids, const struct accounts *accounts,
     }
 }
 
-bool group_name_is_taken(const struct accounts *accounts, struct slice name)
+bool group_name_is_taken(const struct accounts *accounts, const struct account *reader,
+                         struct slice name)
 {
     struct name_end ends[NAME_CODE_POINTS_MAX];
     const struct account *person;
     struct room_id anywhere = {{0}};
     size_t count = names_ends(ends, name);
     return name_is_everybody(name) ||
-           accounts_find_called(accounts, ends, count, &anywhere, &person) == name.len;
+           accounts_find_called(accounts, reader, ends, count, &anywhere, &person) == name.len;
 }

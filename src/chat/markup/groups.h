@@ -21,7 +21,8 @@ struct group group_find(const struct catalog *catalog, const struct account *wri
 void group_add_members(struct buf *ids, const struct accounts *accounts,
                        const struct room_card *room);
 /* Does this name after an "@" mean a person, or everybody? Then it never means a group. */
-bool group_name_is_taken(const struct accounts *accounts, struct slice name);
+bool group_name_is_taken(const struct accounts *accounts, const struct account *reader,
+                         struct slice name);
 
 /* For name_add_class. It differs from the hash of a person with this name. */
 static inline uint64_t group_hash(struct slice name)

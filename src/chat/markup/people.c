@@ -23,6 +23,7 @@ enum { DOUBTS_MAX = 16 }; /* of a stored text; each costs a pass over all accoun
 
 struct doubts { /* about the names in one text */
     const struct accounts *accounts;
+    const struct account *writer;
     uint64_t number;   /* of the text's event; UINT64_MAX for a new text */
     size_t count, max; /* names that were compared with everybody else's */
 };
@@ -41,7 +42,8 @@ static bool is_mistaken(struct doubts *doubts, const struct mention *mention, st
     size_t count = names_ends(ends, text);
     for (size_t i = 1; i < count; i++)
         if (ends[i].len > mention->len && ends[i].is_after_letter)
-            return accounts_has_other_named(doubts->accounts, ends, i + 1, person, doubts->number);
+            return accounts_has_other_named(doubts->accounts, doubts->writer, ends, i + 1, person,
+                                            doubts->number);
     return false;
 }
 
@@ -51,6 +53,7 @@ struct listing {
     struct buf *list;
     struct slice text;
     const struct accounts *accounts;
+    const struct account *writer;
     size_t looked_up;
     /* ---- for a new text ---- */
     struct room_id room;
@@ -59,7 +62,6 @@ struct listing {
     struct doubts doubts;
     bool has_here;
     struct mention_context context;
-    const struct account *writer;
     size_t groups, grouped; /* how many groups it has mentioned, and how many ids they have */
     /* ---- for an old text ---- */
     uint64_t number;
@@ -131,7 +133,8 @@ static size_t add_new(void *owner, struct slice text)
     const struct account *person = NULL;
     size_t count = listing->looked_up++ < MENTIONED_MAX ? names_ends(ends, text) : 0, len = 0;
     if (count > 0)
-        len = accounts_find_called(listing->accounts, ends, count, &listing->room, &person);
+        len = accounts_find_called(listing->accounts, listing->writer, ends, count, &listing->room,
+                                   &person);
     struct mention mention = mention_of(person, len > 0 ? len : word.len);
     if (len <= word.len && name_is_everybody(word)) {
         bool is_here = name_is_here(word);
@@ -163,12 +166,14 @@ static size_t add_old(void *owner, struct slice text)
     if (name_is_everybody(word))
         return add(listing, text, (struct mention){.len = word.len, .kind = MENTION_ALL});
     if (word.len == 0 || listing->looked_up++ >= MENTIONED_MAX) return 0;
-    const struct account *named = two.len > 0 && listing->full_names++ < FULL_NAMES_MAX
-                                      ? accounts_find_named(listing->accounts, name_hash(two))
-                                      : NULL;
+    const struct account *named =
+        two.len > 0 && listing->full_names++ < FULL_NAMES_MAX
+            ? accounts_find_named(listing->accounts, listing->writer, name_hash(two))
+            : NULL;
     if (named != NULL && listing->number > named->name_number)
         return add(listing, text, mention_of(named, two.len));
-    const struct account *person = accounts_find_by_login(listing->accounts, name_hash(word));
+    const struct account *person =
+        accounts_find_by_login(listing->accounts, listing->writer, name_hash(word));
     bool is_meant = account_is_person(person) && listing->number > person->login_number &&
                     (named == NULL || named == person);
     return add(listing, text, mention_of(is_meant ? person : NULL, word.len));
@@ -203,7 +208,7 @@ bool mentions_find(struct buf *list, const struct command *command, const struct
         .doubts = {.accounts = accounts, .number = UINT64_MAX, .max = MENTIONED_MAX}};
     listing.room = room_id_of(command->room);
     if (context != NULL) listing.context = *context;
-    listing.writer = accounts_find(accounts, &command->sender_id);
+    listing.writer = listing.doubts.writer = accounts_find(accounts, &command->sender_id);
     listing.card = catalog_find_id(listing.context.catalog, &listing.room);
     make_list(&listing, add_new);
     return !list->overflowed && listing.groups <= GROUPS_MAX && listing.grouped <= GROUPED_MAX;
@@ -254,7 +259,8 @@ void mentions_resolve(struct buf *list, const struct command *command,
                       const struct accounts *accounts, struct slice active)
 {
     LOCAL_BUF(found, MENTION_LIST_MAX);
-    (void)mentions_find(&found, command, accounts, NULL, (struct wording){.number = 0});
+    struct command by_anybody = {.room = command->room, .text = command->text};
+    (void)mentions_find(&found, &by_anybody, accounts, NULL, (struct wording){.number = 0});
     struct command listed = *command;
     listed.mentions = buf_slice(&found);
     mentions_add_active(list, &listed, accounts, active);
@@ -330,9 +336,10 @@ void wording_read(const struct wording *wording, const struct accounts *accounts
     LOCAL_BUF(old, MENTION_LIST_MAX);
     struct listing listing = {
         .list = &old, .text = wording->text, .accounts = accounts, .number = wording->number};
+    listing.writer = accounts_find(accounts, &wording->writer);
     if (wording->mentions.len == 0) make_list(&listing, add_old);
     struct slice list = wording->mentions.len > 0 ? wording->mentions : buf_slice(&old);
-    struct doubts doubts = {.accounts = accounts, .number = wording->number, .max = DOUBTS_MAX};
+    struct doubts doubts = {accounts, listing.writer, wording->number, .max = DOUBTS_MAX};
     struct showing showing = {wording, accounts, list, list, take, owner, doubts};
     struct names listed = names == NULL ? logins : *names;
     listed.measure = measure;

@@ -31,7 +31,7 @@ bool mentions_lack_active(struct slice list);
  * using the chat, struct sender_id each. If the members do not fit, @here becomes @all. */
 void mentions_add_active(struct buf *list, const struct command *command,
                          const struct accounts *accounts, struct slice active);
-/* Both steps for a new message, without groups. */
+/* Both steps for an imported message: without groups, and among all people. */
 void mentions_resolve(struct buf *list, const struct command *command,
                       const struct accounts *accounts, struct slice active);
 

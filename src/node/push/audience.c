@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/crypto.h"
 #include "base/sorted.h"
+#include "chat/all_accounts.h"
 #include "chat/changes.h"
 #include "chat/credentials.h"
 #include "node/push/payload.h"

@@ -3,6 +3,7 @@
 #include "actions/actions.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "chat/all_accounts.h"
 #include "node/worker/tasks.h"
 
 enum { PAUSE_MS = 1000 };
