@@ -415,6 +415,8 @@ static void plan_add_successor(struct task *task)
         task_reject(task, CHAT_NOT_YET);
     } else if (account == NULL) {
         task_reject(task, CHAT_NO_ACCOUNT);
+    } else if (account_is_guest(account)) {
+        task_fail(task, 403, "forbidden", "login", "A guest cannot manage a room. Name a member.");
     } else if (count == 0) {
         task_fail(task, 404, chat_rejection_code(CHAT_NO_ROOM), "room",
                   "No private room without active people has this title or key.");

@@ -162,6 +162,7 @@ static enum chat_rejection judge_joiner(const struct judging *judging,
 {
     if (account == NULL || !account->is_active || account->role == ROLE_OPERATOR)
         return CHAT_NO_ACCOUNT;
+    if (!reader_sees_person(judging->sender, account)) return CHAT_NO_ACCOUNT;
     /* A bot without a token would lose the conversation when it gets one. */
     if (is_direct && account_is_bot(account) &&
         (judging->command->format < FORMAT_BOT_TALK || account->credentials_count == 0))
@@ -277,7 +278,7 @@ static enum chat_rejection judge_guest(const struct judging *judging)
     enum event_kind kind = command->kind;
     if (kind == EVENT_ROOM_CREATED)
         return unless(command_opens_direct(command), CHAT_NOT_FOR_GUESTS);
-    if (judging->card == NULL || account_membership(judging->sender, &judging->card->id) == NULL)
+    if (judging->card == NULL || !reader_sees_room(judging->sender, judging->card->key))
         return CHAT_NO_ROOM;
     return unless(event_kinds[kind].subject != SUBJECT_ROOM && kind != EVENT_MEMBERS_ADDED,
                   CHAT_NOT_FOR_GUESTS);

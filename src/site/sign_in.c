@@ -131,7 +131,9 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
     view->joins_as_admin = role == ROLE_ADMIN;
     view->joins_as_guest = role == ROLE_GUEST;
     view->joins = true;
-    view->joins_by_password = accounts_may_set_password(ctx->accounts, NULL);
+    /* The proxy's login would not open a guest's password account, and would get a member's. */
+    bool needs_proxy = role == ROLE_GUEST && read_proxy(page, &(struct outsider){0});
+    view->joins_by_password = !needs_proxy && accounts_may_set_password(ctx->accounts, NULL);
     if (visitor_may_be_adopted(ctx->accounts, &ctx->caller.cookie.session.principal))
         view->visitor = session_name(&ctx->caller.cookie.session);
     view->keeps = page->task == NULL || task_field(page->task, "keep").len > 0;
