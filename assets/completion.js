@@ -147,7 +147,8 @@ export class Completion {
       return Options.best(rooms, rank, /^#[\d_.-]/.test(word) ? 4 : 2);
     }
     const { GROUPS } = Completion, icon = "i-at-sign";
-    const groups = Object.entries(GROUPS).slice(0, wanted ? 4 : 2)
+    const isRestricted = document.querySelector("[data-restricted]");
+    const groups = Object.entries(isRestricted ? {} : GROUPS).slice(0, wanted ? 4 : 2)
       .filter(([label]) => label.startsWith(wanted)).map(([label, whom]) => ({
         value: `@${label}`, icon, label, detail: People.haveAccounts ? whom : GROUPS.all }));
     for (const { name } of directory.found.groups ?? []) {

@@ -25,6 +25,7 @@ export function crowdOf({ text, about, room, isEditing, isThread, inRoom }) {
     if (members >= CROWD && (isLarge || !room?.startsWith("/~")))
       return { title: `Notify the group @${name}?`, text: `${members} people are in this group.` };
     if (!isLarge || (isThread && !inRoom?.checked)) continue;
+    if (document.querySelector("[data-restricted]")) continue;
     const size = `${count} people are in this room.`;
     if (name === "all") return { title: "Notify everybody in this room?", text: size };
     if (name === "here") return { title: "Notify everybody here who is online?", text: size };

@@ -110,7 +110,7 @@ export class Finder {
       !directory.rooms.some(room => room.name === name && !(room.isDirect && text[0] === "#"));
     // An open cluster's page lists only the most active rooms, so the room may exist.
     if (isFree && !People.haveAccounts) list.push({ value: `/${query}`, icon: "i-plus", label: `Create or open #${name}` });
-    if (isFree && People.haveAccounts) list.push({ value: `/-/rooms?create=${query}`, icon: "i-plus", label: `Create #${name}` });
+    if (isFree && document.querySelector("[data-create]")) list.push({ value: `/-/rooms?create=${query}`, icon: "i-plus", label: `Create #${name}` });
     if (!Box.isTouched() && (!text || Options.rank("keyboard shortcuts keys", wanted) > 1))
       list.push({ value: "keys", icon: "i-keyboard", label: "Keyboard shortcuts", detail: Shortcuts.name("Ctrl+/"), act: Shortcuts.show });
     return list;

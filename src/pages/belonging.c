@@ -3,6 +3,7 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/markup/groups.h"
 #include "chat/room_rules.h"
 #include "pages/bot_marks.h"
 #include "pages/directory.h"
@@ -75,15 +76,22 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
 
 /* ---- mentions that reach nobody, or people who are not in a private room ---- */
 
+static bool is_restricted(const struct live *live, const struct room_card *card)
+{
+    return !room_lets_mention_all(page_accounts(live->host), card, &live->session->principal,
+                                  page_host(live->host)->restrictions);
+}
+
 struct misses {
     const struct accounts *accounts;
     const struct account *writer;
+    const struct live *live;
     const struct room_card *closed; /* the room, if people can be added to it and it is private */
     const struct room_card *direct; /* the room, if it is a direct conversation */
     struct id_list outsiders;
     struct buf *names; /* that reach nobody */
     size_t names_count;
-    bool has_person, has_everybody, has_outsider, has_writer; /* among those names */
+    bool has_person, has_everybody, has_barred, has_outsider, has_writer; /* among those names */
 };
 
 static void add_name(struct misses *misses, struct slice name)
@@ -112,7 +120,14 @@ static void take_part(void *owner, const struct part *part)
         accounts_find_alike(misses->accounts, misses->writer, part_name(part));
     if (account_is_bot(alike)) return; /* before data format 4, it reads its name in the text */
     add_name(misses, part->text);
-    *(name_is_everybody(part_name(part)) ? &misses->has_everybody : &misses->has_person) = true;
+    const struct live *live = misses->live;
+    struct group group = group_find(page_catalog(live->host), page_account(live), part_name(part));
+    bool is_all = name_is_everybody(part_name(part));
+    if (((is_all || group.len > 0) && is_restricted(live, card_of(live))) ||
+        (group.len > 0 && is_restricted(live, group.room)))
+        misses->has_barred = true;
+    else
+        *(is_all ? &misses->has_everybody : &misses->has_person) = true;
 }
 
 /* Like a named person, a group's member is not reached outside a private room. */
@@ -141,6 +156,8 @@ static char *explain(const struct misses *misses, bool is_in_thread)
     buf_add(&hint, buf_slice(misses->names));
     markup_add(&hint, " reached nobody.");
     if (misses->has_person) markup_add(&hint, " Use a login, or a name that only one person has.");
+    if (misses->has_barred)
+        markup_add(&hint, " Only a room's managers can notify all its members.");
     if (misses->has_writer) markup_add(&hint, " That bot only writes, and cannot read.");
     if (misses->has_outsider)
         markup_add(&hint, " Only the people in this conversation can read it.");
@@ -157,7 +174,8 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
     bool has_text = command->kind == EVENT_MESSAGE_SENT || command->kind == EVENT_MESSAGE_EDITED;
     if (!has_text || card == NULL || !slice_equal(command->room, card->key)) return;
     LOCAL_BUF(names, TEXT_MAX);
-    struct misses misses = {page_accounts(live->host), page_account(live), .names = &names};
+    struct misses misses = {page_accounts(live->host), page_account(live), .live = live,
+                            .names = &names};
     struct wording wording = {.text = command->text,
                               .mentions = command->mentions,
                               .number = UINT64_MAX,
@@ -329,6 +347,7 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     if (card != NULL) {
         my_room_describe(&view->shown, live, card, arena);
         fill_absent(view, page_accounts(live->host), card);
+        view->is_restricted = is_restricted(live, card);
         view->is_archived = card->state.is_archived;
         if (card->state.is_announcement && !view->is_archived) {
             view->is_announcer =

@@ -275,6 +275,11 @@ function rollingUpgrade(release, oldFormat) {
     assert.deepEqual([status, value.error], [409, 'not_yet']);
   });
 
+  test('the restrictions wait, because an old node would ignore them', limit, async () => {
+    for (const body of [{ 'chat.create_rooms': 'admins' }, { 'chat.mention_all': 'managers' }])
+      assert.equal((await ask(two, 'PATCH /api/cluster/settings', cluster.token(), body)).value.error, 'not_yet');
+  });
+
   test('finish-upgrade switches all nodes', limit, async () => {
     await allKnow(NEWEST_FORMAT);
     await cluster.finishUpgrade();

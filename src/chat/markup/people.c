@@ -103,6 +103,14 @@ static bool may_mention_all(const struct listing *listing, const struct room_car
     return room_lets_mention_all(listing->accounts, room, &context->writer, context->restrictions);
 }
 
+/* The group of the text's own room, or of a default room, reaches as many people as @all. */
+static bool may_mention_group(const struct listing *listing, const struct room_card *group)
+{
+    if (group != listing->card && !group->state.is_default) return true;
+    if (listing->card != NULL && card_is_direct(listing->card)) return true;
+    return may_mention_all(listing, listing->card) && may_mention_all(listing, group);
+}
+
 /* `room` is NULL if the name was a group only in the edited text. */
 static size_t add_group(struct listing *listing, struct slice text, size_t len,
                         const struct room_card *room)
@@ -114,10 +122,9 @@ static size_t add_group(struct listing *listing, struct slice text, size_t len,
     struct mention kept = find_kept(&listing->edited, &name, 1);
     if (find_kept(&earlier, &name, 1).kind == MENTION_GROUP || listing->groups++ >= GROUPS_MAX)
         return add(listing, text, mention);
-    bool is_like_all = room != NULL && (room == listing->card || room->state.is_default);
     if (kept.kind == MENTION_GROUP)
         buf_add(&ids, kept.ids);
-    else if (room != NULL && (!is_like_all || may_mention_all(listing, room)))
+    else if (room != NULL && may_mention_group(listing, room))
         group_add_members(&ids, listing->accounts, room);
     listing->grouped += ids.len / ID;
     if (listing->grouped <= GROUPED_MAX) mention.ids = buf_slice(&ids);
