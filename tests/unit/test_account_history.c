@@ -103,6 +103,21 @@ static void under_the_provider_rule_only_the_operator_gives_a_password(void **st
     assert_int_equal(standing_after(fixture, 0), STANDING_SHORT);
 }
 
+static void a_rule_ends_a_session_30_days_after_its_code(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = 4;
+    assert_int_equal(begin_session(fixture, "password", enrol(fixture, 1)), CHAT_ACCEPTED);
+    uint64_t session = fixture->count;
+    team_ms += 25 * DAY_IN_MS;
+    must_act(fixture, OLA, EVENT_SESSION_RENEWED, OLA, body_of("%" PRIu64, session));
+    assert_int_equal(standing_after(fixture, 25 * DAY_IN_MS), STANDING_VALID);
+    must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
+    assert_int_equal(standing_after(fixture, 5 * DAY_IN_MS - 1), STANDING_VALID);
+    assert_int_equal(standing_after(fixture, 5 * DAY_IN_MS), STANDING_ENDED);
+}
+
 static void a_providers_session_lapses_until_it_is_renewed_or_refused(void **state)
 {
     struct fixture *fixture = *state;
@@ -490,6 +505,7 @@ int main(void)
         STORE_TEST(only_the_operator_lowers_the_rule),
         STORE_TEST(a_code_works_once_and_an_old_seed_is_erased),
         STORE_TEST(under_the_provider_rule_only_the_operator_gives_a_password),
+        STORE_TEST(a_rule_ends_a_session_30_days_after_its_code),
         STORE_TEST(a_providers_session_lapses_until_it_is_renewed_or_refused),
         STORE_TEST(time_zones_are_erased_from_format_4_on),
         STORE_TEST(an_erasure_takes_the_address_and_leaves_the_slack_id),

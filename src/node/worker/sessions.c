@@ -5,6 +5,7 @@
 
 #include <utlist.h>
 
+#include "chat/account_rules.h"
 #include "node/worker/submit.h"
 
 enum { CLOSE_COME_BACK = 1012, CLOSE_TRY_LATER = 1013, FRESH_PAGE_S = 10 };
@@ -44,6 +45,7 @@ void sessions_use(struct web_thread *thread, const struct credential_ref *ref)
     const struct credential *session = directory_find(&directory, ref, &account);
     if (session == NULL || session->kind != CREDENTIAL_SESSION || session->way != WAY_PASSWORD)
         return;
+    if (accounts_rule(thread->accounts) != RULE_ANY) return; /* see credential_until_ms */
     if (session->ends_ms - directory.now_ms > SESSION_MS - DAY_IN_MS) return;
     if (thread->is_renewing || thread->is_draining || thread->report == NULL) return;
     bool can_wait = session->ends_ms - directory.now_ms > 2 * DAY_IN_MS;
