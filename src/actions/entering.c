@@ -302,7 +302,7 @@ static bool plan_returning(struct task *task, const struct account *account)
         task_add(task, EVENT_PROVIDER_REFUSED);
         return false;
     }
-    if (is_out || (account->is_admitted && !task->outsider.person.is_allowed))
+    if (is_out || (task->outsider.was_refused && !task->outsider.person.is_allowed))
         return refuse(task, let_in_no_access);
     if (invites_other_role(task, account))
         return refuse(task, "You have an account already, and an invitation does not change it. "
@@ -388,10 +388,9 @@ static bool plan_newcomer(struct task *task)
     return true;
 }
 
-static const struct account *find_known(const struct task *task)
+const struct account *let_in_account(const struct accounts *accounts,
+                                     const struct outsider *outsider)
 {
-    const struct outsider *outsider = &task->outsider;
-    const struct accounts *accounts = task->tables.accounts;
     if (outsider->way == WAY_PROXY) return accounts_find(accounts, &outsider->id);
     const struct account *known =
         accounts_find_identity(accounts, slice_from(outsider->person.identity));
@@ -402,7 +401,7 @@ static const struct account *find_known(const struct task *task)
 static void plan_let_in(struct task *task)
 {
     const struct outsider *outsider = &task->outsider;
-    const struct account *known = find_known(task), *owner;
+    const struct account *known = let_in_account(task->tables.accounts, outsider), *owner;
     const struct credential *session = account_credential(known, task->session);
     const struct credential *link =
         link_find(&task->tables.directory, task_field(task, "link"), CREDENTIAL_RESET_LINK, &owner);

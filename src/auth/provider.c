@@ -198,6 +198,7 @@ int provider_begin(struct provider *provider, const struct provider_flow *flow, 
     add_field(url, "state", flow->state);
     add_field(url, "nonce", flow->nonce);
     if (flow->is_silent) add_field(url, "prompt", slice_of("none"));
+    if (flow->must_be_recent) buf_printf(url, "&max_age=%d", ID_TOKEN_RECENT_S);
     if (flow->hint.len > 0) add_field(url, "login_hint", flow->hint);
     crypto_sha256(challenge, &flow->verifier, 1);
     buf_add(url, slice_of("&code_challenge_method=S256&code_challenge="));
@@ -284,6 +285,7 @@ static int read_claims(struct provider *provider, const struct provider_flow *fl
                                      .client_id =
                                          slice_from(provider->config->accounts.oidc_client_id),
                                      .nonce = flow->nonce,
+                                     .must_be_recent = flow->must_be_recent,
                                      .now_s = clock_wall_ms() / 1000};
     if (provider->keys != NULL && clock_ms() - provider->keys_ms < KEPT_MS &&
         id_token_read(claims, token, &wanted, errmsg) == 0)

@@ -41,12 +41,22 @@ static const struct option_spec accounts_options[] = {
     {.name = "name", .argument = "NAME", .help = "With add: the display name."},
     {.name = "password-stdin", .help = "With add: read the password from standard input."}};
 
+static void add_active(struct buf *out, struct table_item item)
+{
+    const struct json *active = json_get(item.row, "active");
+    if (json_to_bool(active, false) && json_get(item.row, "refused") != NULL)
+        buf_add(out, slice_of("refused"));
+    else
+        table_add_value(out, active);
+}
+
 static const struct table_column people[] = {{"LOGIN", .key = "login"},
                                              {"NAME", .key = "name"},
                                              {"ROLE", .key = "role"},
-                                             {"ACTIVE", .key = "active"},
+                                             {"ACTIVE", .add = add_active},
                                              {"SIGNS IN BY", .key = "signs_in_by"},
                                              {"SIGNED IN AT", .key = "signed_in_at"},
+                                             {"SECOND FACTOR", .key = "second_factor"},
                                              {0}};
 static const struct table_column invitations[] = {{"ID", .key = "id"},
                                                   {"ROLE", .key = "role"},

@@ -105,6 +105,7 @@ static struct admin_row person_row(struct form_page *page, const struct account 
                             .may_reset =
                                 account->is_active &&
                                 !sender_id_equal(&account->id, &page->ctx->caller.principal.id)};
+    if (audit_is_refused(&page->ctx->thread->projections, account)) row.badge = "refused";
     if (!account->is_active) row.badge = "deactivated";
     return row;
 }

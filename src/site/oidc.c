@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "api/accounts/lists.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -41,6 +42,7 @@ struct trip {
     struct provider_worker *worker;
     struct params state;  /* the cookie's fields: see make_state */
     char name[NAME_SIZE]; /* the cookie's */
+    bool is_prefixed;     /* a planted cookie could otherwise sign the browser in as another */
     struct buf cookie, url;
     struct provider_flow flow;
     struct provider_person person;
@@ -54,6 +56,7 @@ static struct trip *trip_new(struct form_page *page)
     struct trip *trip = mem_new(sizeof *trip);
     trip->page = page;
     trip->services = page->ctx->api->services;
+    trip->is_prefixed = site_prefixes_cookies(page->ctx);
     trip->rv = ERR_CLOSED;
     errmsg_set(&trip->errmsg, "this node is stopping");
     trip->flow.until_ms = clock_ms() + WAIT_MS;
@@ -95,7 +98,8 @@ static struct slice derive(struct trip *trip, const char *purpose, struct slice 
 static void name_cookie(struct trip *trip, struct slice state)
 {
     state = slice_first(state, 8);
-    snprintf(trip->name, sizeof trip->name, "%s-%.*s", shared_name, (int)state.len, state.at);
+    snprintf(trip->name, sizeof trip->name, "%s%s-%.*s",
+             trip->is_prefixed ? COOKIE_HOST_PREFIX : "", shared_name, (int)state.len, state.at);
 }
 
 static void take_state(struct trip *trip, struct slice fields)
@@ -104,6 +108,7 @@ static void take_state(struct trip *trip, struct slice fields)
     trip->flow.state = params_get(&trip->state, "state");
     trip->flow.redirect_uri = params_get(&trip->state, "uri");
     trip->flow.is_silent = params_flag(&trip->state, "silent");
+    trip->flow.must_be_recent = params_flag(&trip->state, "again");
     trip->flow.nonce = derive(trip, "nonce\n", trip->flow.state);
     trip->flow.verifier = derive(trip, "verifier\n", trip->flow.state);
 }
@@ -135,6 +140,8 @@ static void make_state(struct trip *trip, const struct oidc_wish *wish)
     buf_printf(out, "&at=%" PRId64 "&proof=%" PRIu64 "&factor=%" PRIu64 "&keep=%s&new=%s&silent=%s",
                clock_wall_ms() / 1000, wish->proof, wish->factor, wish->keeps ? "on" : "",
                wish->is_new ? "on" : "", wish->is_silent ? "true" : "");
+    if (page->ctx->caller.principal.kind == PRINCIPAL_ACCOUNT && wish->proof == 0)
+        buf_add(out, slice_of("&again=true"));
     buf_add(out, slice_of("&link="));
     buf_add(out, wish->link);
     buf_add(out, slice_of("&uri="));
@@ -156,13 +163,13 @@ static void add_cookie(struct trip *trip, const char *name)
     struct slice code = derive(trip, "cookie\n", buf_slice(&trip->cookie));
     buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=%.*s.%.*s", name, (int)code.len, code.at,
                (int)trip->cookie.len, trip->cookie.at);
-    site_end_cookie(trip->page->ctx, "/-/oidc", STATE_AGE_S);
+    site_end_cookie(trip->page->ctx, trip->is_prefixed ? "/" : "/-/oidc", STATE_AGE_S);
 }
 
 static void forget_cookie(struct trip *trip)
 {
     buf_printf(&trip->page->ctx->headers, "Set-Cookie: %s=", trip->name);
-    site_end_cookie(trip->page->ctx, "/-/oidc", 0);
+    site_end_cookie(trip->page->ctx, trip->is_prefixed ? "/" : "/-/oidc", 0);
 }
 
 static void keep_hint(struct request_context *ctx, struct slice hint)
@@ -178,7 +185,8 @@ static bool read_cookie(struct trip *trip)
     if (state.len == 0) return false;
     name_cookie(trip, state);
     struct slice fields = http_cookie_get(trip->page->request, trip->name);
-    if (fields.len == 0) fields = http_cookie_get(trip->page->request, shared_name);
+    if (fields.len == 0 && !trip->is_prefixed)
+        fields = http_cookie_get(trip->page->request, shared_name);
     struct slice given = slice_cut(&fields, '.'), code = derive(trip, "cookie\n", fields);
     if (given.len != code.len || !crypto_equal(given.at, code.at, code.len)) return false;
     buf_add(&trip->cookie, fields);
@@ -339,6 +347,13 @@ static void on_finished(void *owner)
                                        .factor = params_number(&trip->state, "factor", 0),
                                        .only_renews = trip->flow.is_silent};
     sender_id_of_session(&task->outsider.id, slice_from(trip->person.identity));
+    const struct web_thread *thread = page->ctx->thread;
+    const struct account *known = let_in_account(page->ctx->accounts, &task->outsider);
+    task->outsider.was_refused = audit_is_refused(&thread->projections, known);
+    /* Projections that are being built may lack an old refusal. */
+    if (known != NULL && (known->is_admitted || known->is_covered) && !trip->person.is_allowed &&
+        (thread->report == NULL || thread->report->is_projecting))
+        task_reject(task, CHAT_BUSY);
     if (falls_short != NULL && task->outsider.proof != 0) {
         task->actor = principal_of(falls_short);
         task->account = falls_short->id;

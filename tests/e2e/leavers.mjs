@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { noOldRelease, programOf } from '../lib/old_release.mjs';
 import { goOffline } from '../lib/offline.mjs';
 import { Guest, ask, must, operate } from '../lib/team.mjs';
 
@@ -15,6 +16,26 @@ const fakeTime = fs
   .map(dir => `/usr/lib/${dir}/faketime/libfaketime.so.1`)
   .find(file => fs.existsSync(file));
 const skip = problem || (!fakeTime && 'libfaketime is not installed');
+
+const oldProgram = programOf('0.4.0');
+test(
+  'a person whom release 0.4.0 has refused stays out',
+  { skip: skip || (!oldProgram && noOldRelease) },
+  async t => {
+    const team = new Team();
+    t.after(() => team.stop());
+    await team.start(StandIn, 1, [], oldProgram);
+    await team.configure({ allow: 'group:chat' });
+    team.provider.faults = { claims: all => ({ ...all, groups: ['chat'] }) };
+    for (const login of ['stays', 'left']) await new Visitor(team).enters(login);
+    team.provider.faults = {};
+    await new Visitor(team).isRefused('left', /no longer gives access/);
+    team.node.program = undefined;
+    await team.configure({ allow: 'invited' });
+    await new Visitor(team).isRefused('left', /no longer gives access/);
+    await new Visitor(team).enters('stays');
+  },
+);
 
 describe('an administrator from the provider', { skip }, () => {
   const team = new Team(),

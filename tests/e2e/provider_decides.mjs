@@ -132,6 +132,41 @@ describe('a rule that has covered somebody', { skip }, () => {
     await person().enters('outsider');
   });
 
+  test('changing it to "invited" keeps the members in and the refused out, and lists show who is refused', async t => {
+    t.after(() => team.configure({ allow }));
+    const one = person(), leavers = ['left', 'gone'];
+    claims({ groups: ['chat'] });
+    for (const login of ['stays', 'left']) await person().enters(login);
+    await one.enters('gone', one.begin(await team.invite()));
+    claims({ groups: [] });
+    for (const login of leavers) await person().isRefused(login, noAccess);
+    await team.configure({ allow: 'invited' });
+    await person().enters('stays');
+    for (const login of leavers) await person().isRefused(login, noAccess);
+    await one.isRefused('gone', noAccess, one.begin(await team.invite()));
+    assert.match(await team.accounts('list', '-o', 'table'), /^gone .* refused [^]*^stays .* yes /m);
+    const admin = person();
+    await withPassword(admin, 'admin');
+    assert.match((await admin.send(`${team.url}/-/admin?q=gone`)).text, />refused</);
+
+    await one.enters('gone', one.begin(linkIn(await team.accounts('reset', 'gone'))));
+    await one.submit('/-/settings', { do: 'sign-out' });
+    assert.match(await team.accounts('list', '-o', 'table'), /^gone .* yes /m);
+  });
+
+  test('"Sign in again" needs a recent sign-in at the provider', async () => {
+    const one = person();
+    claims({ groups: ['chat'] });
+    assert.doesNotMatch((await one.begin()).headers.location, /max_age/);
+    await one.enters('recent');
+    assert.match((await one.begin()).headers.location, /&max_age=300&/);
+    await one.enters('recent');
+    for (const time of [Date.now() / 1000 - 20 * 86_400, undefined, 'now']) {
+      claims({ groups: ['chat'], auth_time: time });
+      assert.match(errorOf(await one.comeBack('recent')), /no recent sign-in/);
+    }
+  });
+
   test('a deactivated person with a password gets no second account, and an erased one may join again', async () => {
     claims({ groups: ['chat'] });
     await team.accounts('add', 'kari', '--password-stdin');

@@ -283,6 +283,13 @@ test('setting up a factor offers to revoke the earlier token', limit, async () =
   }
 });
 
+test('the list of accounts shows who has a second factor', limit, async () => {
+  await addPerson(cluster, 'zoe');
+  await enrolled('yan');
+  await cluster.level();
+  assert.match(await outputOf(accounts('list', '-o', 'table')), /SECOND FACTOR$[^]*^yan .* yes\nzoe .* -$/m);
+});
+
 test('no seed is in an export, the feed or a log', limit, async () => {
   await enrolled('tor');
   const hexOf = ({ key }) => execFileSync('oathtool', ['--totp', '--base32', '--verbose', key], { encoding: 'utf8' }).match(/Hex secret: (\w+)/)[1];

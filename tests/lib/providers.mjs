@@ -225,7 +225,8 @@ export class StandIn extends Served {
 
   signIn(url, login) {
     const asked = new URL(url).searchParams, code = crypto.randomUUID();
-    this.#codes.set(code, { sub: login, preferred_username: login, aud: asked.get('client_id'), nonce: asked.get('nonce') });
+    this.#codes.set(code, { sub: login, preferred_username: login, aud: asked.get('client_id'), nonce: asked.get('nonce'),
+      auth_time: asked.has('max_age') ? Math.floor(Date.now() / 1000) : undefined });
     return `${asked.get('redirect_uri')}?${new URLSearchParams({ code, state: asked.get('state'), iss: this.issuer })}`;
   }
 }
