@@ -154,7 +154,8 @@ static void add_state(struct buf *out, const struct chat *chat)
 }
 
 /* Returns false if the command was rejected, or if its event has changed nothing. The aggregate
- * keeps no messages, followers, saved messages or names of settings, and account.c asserts that it knows a kind. */
+ * keeps no messages, followers, saved messages or names of settings, and account.c asserts that it
+ * knows a kind. */
 static bool send_with_effect(struct fixture *fixture, enum event_kind kind)
 {
     enum kind_subject subject = event_kinds[kind].subject;
