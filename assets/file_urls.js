@@ -20,7 +20,7 @@ export class FileUrls {
 
   /** Returns the URL of the same file at the serving node. @param {string} url */
   of(url, isDownload = url.includes("download=1")) {
-    const query = [isDownload && "download=1", this.base() && this.token && `token=${encodeURIComponent(this.token)}`].filter(Boolean).join("&");
+    const query = [/\bkey=[\w-]+/.exec(url), isDownload && "download=1", this.base() && this.token && `token=${encodeURIComponent(this.token)}`].filter(Boolean).join("&");
     return this.base() + new URL(url, location.href).pathname + (query && `?${query}`);
   }
 

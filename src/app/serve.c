@@ -54,6 +54,7 @@
 #include "node/sign_in_services.h"
 #include "node/store_thread.h"
 #include "node/worker/web_thread.h"
+#include "pages/picture.h"
 #include "store/read_all.h"
 #include "webhooks/delivery.h"
 
@@ -424,6 +425,7 @@ static int start_web(struct server *server, const struct trusted_networks *trust
 {
     const struct config *config = server->config;
     log_readers(config, trusted);
+    picture_set_secret(secret_slice(&server->storage.secret, 0));
     server->web_count = config->http.threads;
     for (uint32_t i = 0; i < server->web_count; i++) {
         struct web_thread_options web = {.config = config,

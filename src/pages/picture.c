@@ -1,9 +1,27 @@
 #include "pages/picture.h"
 
 #include "base/crypto.h"
+#include "base/little_endian.h"
 #include "base/text.h"
 
 enum { HUES = 24 };
+
+static uint8_t picture_secret[SHA256_SIZE];
+
+void picture_set_secret(struct slice secret)
+{
+    crypto_hmac(picture_secret, secret, (struct slice[]){SLICE("livetea picture")}, 1);
+}
+
+void picture_add_key(struct buf *out, uint64_t number)
+{
+    uint8_t sum[SHA256_SIZE];
+    char bytes[8];
+    little_store(bytes, number, sizeof bytes);
+    struct slice parts[] = {slice_make(picture_secret, SHA256_SIZE), {bytes, sizeof bytes}};
+    crypto_sha256(sum, parts, 2);
+    crypto_add_base64url(out, sum, PICTURE_KEY_LEN * 3 / 4);
+}
 
 uint64_t picture_number(const struct accounts *accounts, const struct sender_id *sender_id)
 {
@@ -28,9 +46,11 @@ void picture_add(struct buf *out, const struct accounts *accounts,
     buf_add_html(out, slice_make(initial, len));
     uint64_t number = picture_number(accounts, sender_id);
     if (number != 0) { /* it covers the initials, which remain if it fails to load */
-        buf_add(out, slice_of("<img alt src=/api/pictures/"));
+        buf_add(out, slice_of("<img alt src=\"/api/pictures/"));
         buf_add_u64(out, number);
-        buf_add(out, slice_of("/0>"));
+        buf_add(out, slice_of("/0?key="));
+        picture_add_key(out, number);
+        buf_add(out, slice_of("\">"));
     }
     buf_add(out, slice_of("</span>"));
 }

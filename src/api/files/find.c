@@ -11,6 +11,7 @@
 #include "chat/changes.h"
 #include "node/worker/history.h"
 #include "node/worker/rooms.h"
+#include "pages/picture.h"
 
 struct lookup {
     struct room_waiter waiter; /* must be first */
@@ -20,6 +21,15 @@ struct lookup {
     bool has_waited;    /* for all events that any node had accepted */
     int barrier_status; /* of that wait */
 };
+
+static bool has_picture_key(const struct lookup *lookup)
+{
+    LOCAL_BUF(given, HTTP_LINE_MAX);
+    LOCAL_BUF(key, PICTURE_KEY_LEN);
+    picture_add_key(&key, lookup->number);
+    return http_query_get(lookup->request, "key", &given) && given.len == PICTURE_KEY_LEN &&
+           crypto_equal(given.at, key.at, PICTURE_KEY_LEN);
+}
 
 /* The store erases a list of files a moment after this thread has learnt that it is gone. */
 static bool is_readable(const struct lookup *lookup, const struct event *event)
@@ -34,6 +44,9 @@ static bool is_readable(const struct lookup *lookup, const struct event *event)
     if (ctx->route == ROUTE_ANY_FILE) return true;
     if (event->kind != EVENT_PICTURE_SET) return false;
     const struct account *account = accounts_find(thread->accounts, &event->account);
+    if (!may_see_person(thread->accounts, &ctx->caller.principal, account) &&
+        !has_picture_key(lookup))
+        return false;
     return event->number > thread->accounts_number ||
            (account != NULL && account->picture_number == event->number);
 }
