@@ -4,7 +4,7 @@
 #include "base/little_endian.h"
 #include "base/text.h"
 
-enum { HUES = 24 };
+enum { HUES = 24, KEY_BYTES = 9 };
 
 static uint8_t picture_secret[SHA256_SIZE];
 
@@ -20,7 +20,7 @@ void picture_add_key(struct buf *out, uint64_t number)
     little_store(bytes, number, sizeof bytes);
     struct slice parts[] = {slice_make(picture_secret, SHA256_SIZE), {bytes, sizeof bytes}};
     crypto_sha256(sum, parts, 2);
-    crypto_add_base64url(out, sum, PICTURE_KEY_LEN * 3 / 4);
+    crypto_add_base64url(out, sum, KEY_BYTES);
 }
 
 uint64_t picture_number(const struct accounts *accounts, const struct sender_id *sender_id)

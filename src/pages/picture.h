@@ -6,8 +6,6 @@
 #pragma once
 #include "chat/accounts.h"
 
-enum { PICTURE_KEY_LEN = 12 };
-
 /* Call it before the web threads start. */
 void picture_set_secret(struct slice secret);
 void picture_add_key(struct buf *out, uint64_t number);

@@ -25,10 +25,10 @@ struct lookup {
 static bool has_picture_key(const struct lookup *lookup)
 {
     LOCAL_BUF(given, HTTP_LINE_MAX);
-    LOCAL_BUF(key, PICTURE_KEY_LEN);
+    LOCAL_BUF(key, HTTP_LINE_MAX);
     picture_add_key(&key, lookup->number);
-    return http_query_get(lookup->request, "key", &given) && given.len == PICTURE_KEY_LEN &&
-           crypto_equal(given.at, key.at, PICTURE_KEY_LEN);
+    return http_query_get(lookup->request, "key", &given) && given.len == key.len &&
+           crypto_equal(given.at, key.at, key.len);
 }
 
 /* The store erases a list of files a moment after this thread has learnt that it is gone. */
