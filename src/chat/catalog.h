@@ -71,5 +71,3 @@ void card_add_title(struct buf *out, const struct room_card *card, const struct 
                     const struct sender_id *reader);
 /* The name of the last message's sender. */
 struct slice card_last_author(const struct room_card *card, const struct accounts *accounts);
-
-#include "chat/all_rooms.h"

@@ -331,8 +331,7 @@ bool site_lacks_room(struct request_context *ctx, struct slice typed)
 {
     struct site *site = ctx->api->site;
     bool has_accounts = accounts_enabled(ctx->accounts);
-    if (ctx->room != NULL &&
-        (!has_accounts || catalog_find(ctx->catalog, room_access_name(ctx->room)) != NULL))
+    if (ctx->room != NULL && (!has_accounts || room_access_card(ctx->room, ctx->catalog) != NULL))
         return false;
     buf_reset(&site->html);
     if (has_accounts)
@@ -692,17 +691,18 @@ static void add_imported_path(struct buf *out, const struct request_context *ctx
 {
     const struct principal *caller = &ctx->caller.principal;
     struct slice channel = ctx->match.values[0], time = ctx->match.values[1];
-    const struct room_card *card = catalog_find_slack(ctx->catalog, channel);
+    const struct room_card *card =
+        catalog_find_slack_for(ctx->catalog, principal_reader(ctx->accounts, caller), channel);
     uint64_t at_us, number = 0;
     struct message found;
     if (ctx->route == ROUTE_SLACK_MESSAGE) {
         if (slice_take(&time, "p") && slice_to_u64(time, &at_us))
             number = history_imported(ctx->thread, channel, (int64_t)at_us);
         if (number == 0 || !history_event(ctx->thread, caller, number, &found)) return;
-        card = catalog_find(ctx->catalog, found.event.room);
+        card = context_card(ctx, found.event.room);
         message_drop(&found);
     }
-    if (card == NULL || !may_read_room(ctx->accounts, caller, card->key)) return;
+    if (card == NULL) return;
     buf_add(out, card->path);
     if (number != 0) buf_printf(out, "/%" PRIu64, number);
 }
