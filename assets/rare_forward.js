@@ -14,6 +14,7 @@ addStyle(style);
 
 const { make } = Options;
 const PRIVATE = "This message is private. Only people who can read it here will see it there.";
+const GUESTS = "Guests will see this message only if they are in the room that it comes from.";
 const COPIED = "Everybody there will be able to read the text. Files are not copied.";
 
 /** Returns the quote of a public message if the line consists only of its link. A quote of such a
@@ -34,7 +35,8 @@ export class Forward {
   constructor(line, link, { finder, box }) {
     this.line = line;
     this.sender = Lines.sender(line);
-    this.link = originalOf(line)?.href ?? link;
+    this.original = originalOf(line);
+    this.link = this.original?.href ?? link;
     this.finder = finder;
     this.box = box;
     /** @type {Options<Destination>} */
@@ -46,34 +48,55 @@ export class Forward {
     this.copy = make("input", { type: "checkbox" });
     /** @type {Promise<void> | undefined} until the server has answered */
     this.finding = undefined;
-    const content = [Chooser.head(this.field), this.describe(), this.refusal, this.options.list];
+    const text = `${this.sender}: ${Lines.text(line)}`;
+    this.about = make("div", {}, make("blockquote", { className: "excerpt", dir: "auto" }, text));
+    const isPrivate = new URL(this.link).pathname.startsWith("/~");
+    if (isPrivate) this.warn(PRIVATE);
+    /** @type {{closed?: string[], with_guests?: string[]}} paths of rooms */
+    this.rooms = {};
+    this.loading = finder.directory.request("destinations", {}).then(rooms => {
+      this.rooms = rooms;
+      if (!isPrivate && rooms.with_guests?.length) this.warn(GUESTS);
+    });
+    const content = [Chooser.head(this.field), this.about, this.refusal, this.options.list];
     this.dialog = Chooser.open("forward", "Forward", content, event => this.onKey(event));
     finder.directory.found = {};
     this.find();
   }
 
-  /** Makes the part that shows the message, and who will see it. */
-  describe() {
-    const text = `${this.sender}: ${Lines.text(this.line)}`;
-    const part = make("div", {}, make("blockquote", { className: "excerpt", dir: "auto" }, text));
-    if (!new URL(this.link).pathname.startsWith("/~")) return part;
-    const readers = make("p", { id: "forward-readers", role: "status" }, PRIVATE);
+  /** Says who will not see the message, and offers to copy its text. @param {string} warning */
+  warn(warning) {
+    const readers = make("p", { id: "forward-readers", role: "status" }, warning);
     this.field.setAttribute("aria-describedby", readers.id);
-    this.copy.onchange = () => readers.replaceChildren(this.copy.checked ? COPIED : PRIVATE);
-    part.append(readers, make("label", { className: "check" }, this.copy, "Copy the text too"));
-    return part;
+    this.copy.onchange = () => readers.replaceChildren(this.copy.checked ? COPIED : warning);
+    this.about.append(readers);
+    if (this.original) return; // the page has only the beginning of its text
+    this.about.append(make("label", { className: "check" }, this.copy, "Copy the text too"));
+  }
+
+  /** The matching rooms and people that the user can write to. @param {string} text */
+  places(text) {
+    const { closed = [], with_guests: withGuests = [] } = this.rooms;
+    return this.finder
+      .places(text)
+      .filter(({ value }) => !closed.includes(value))
+      .map(one =>
+        !one.login && withGuests.includes(one.value) ? { ...one, detail: "has guests" } : one,
+      );
   }
 
   find() {
     const { finder, options } = this;
     const text = this.field.value.trim().normalize("NFKC");
     this.refusal.textContent = "";
-    options.show(finder.places(text));
-    const finding = finder.directory.find(text.replace(/^[#@]/, "")).then(() => {
+    options.show(this.places(text));
+    const found = finder.directory.find(text.replace(/^[#@]/, ""));
+    const finding = Promise.all([found, this.loading]).then(() => {
       if (finding !== this.finding) return;
       this.finding = undefined;
-      options.show(finder.places(text), true);
-      if (!options.chosen) this.refusal.textContent = "Nothing with that name was found.";
+      options.show(this.places(text), true);
+      if (!options.chosen)
+        this.refusal.textContent = "Nothing with that name was found where you can post.";
     });
     this.finding = finding;
   }

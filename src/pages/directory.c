@@ -140,6 +140,40 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query)
     add_rooms(out, query, true);
 }
 
+/* A page lists an archived room only while it is open. */
+static bool is_closed(const struct live *live, const struct room_card *card)
+{
+    if (card->state.is_archived) return slice_equal(card->key, route_room(live->route));
+    return !room_lets_post(page_accounts(live->host), card, page_account(live));
+}
+
+static bool has_guests(const struct live *live, const struct room_card *card)
+{
+    const struct accounts *accounts = page_accounts(live->host);
+    struct slice people = card->state.people;
+    for (; people.len > 0; people = slice_skip(people, sizeof(struct sender_id)))
+        if (account_is_guest(accounts_find(accounts, (const void *)people.at))) return true;
+    return accounts_count_guests(accounts, &card->id) > 0;
+}
+
+static void add_paths(struct buf *out, const char *key, const struct live *live,
+                      bool (*is_listed)(const struct live *, const struct room_card *))
+{
+    const struct account *reader = page_account(live);
+    const struct room_card *card;
+    size_t place = 0;
+    json_open_array(out, key);
+    while ((card = catalog_next_for(page_catalog(live->host), reader, &place)) != NULL)
+        if (is_listed(live, card)) json_add_text(out, NULL, card->path);
+    buf_add_char(out, ']');
+}
+
+void directory_add_destinations(struct buf *out, const struct live *live)
+{
+    add_paths(out, "closed", live, is_closed);
+    add_paths(out, "with_guests", live, has_guests);
+}
+
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed)
 {
     struct ranking ranking;

@@ -31,7 +31,10 @@ struct cards directory_list_rooms(const struct accounts *accounts, const struct 
  * members. Archived rooms and direct conversations are not listed. Also adds "groups" in the same
  * form: the rooms that a text can mention, with the number of their "members". */
 void directory_add_rooms(struct buf *out, const struct directory_query *query);
-/* The same for an open cluster, from the rooms that the host lists. */
+/* Adds two lists of paths, for forwarding. "closed" has the rooms that a page may list although the
+ * reader cannot post there, and "with_guests" those that have guests. */
+void directory_add_destinations(struct buf *out, const struct live *live);
+/* Adds "rooms" for an open cluster, from the rooms that the host lists. */
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed);
 /* Adds "people":[{"login","name","path","face"}], best first. Bots also have "bot":true. The path
  * is that of the reader's direct conversation with them, which may not exist yet. */

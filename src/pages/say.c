@@ -413,6 +413,16 @@ static void on_find(struct live_event *event)
     live_answer(event, buf_slice(&response));
 }
 
+static void on_destinations(struct live_event *event)
+{
+    if (event->live == NULL || page_account(event->live) == NULL) return;
+    LOCAL_BUF(response, RESPONSE_MAX);
+    buf_add_char(&response, '{');
+    directory_add_destinations(&response, event->live);
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
+}
+
 /* The list is as large as a page, so it counts as a join. */
 static void on_emoji(struct live_event *event)
 {
@@ -473,6 +483,7 @@ static const struct page_event events[] = {
     {"quotes", .handle = on_quotes},
     {"reactors", .handle = on_reactors, .even_if_too_fast = true},
     {"find", .handle = on_find},
+    {"destinations", .handle = on_destinations},
     {"emoji", .handle = on_emoji, .even_if_too_fast = true},
     {"keep", .handle = on_keep},
     {"typing", .handle = on_typing},

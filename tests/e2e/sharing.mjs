@@ -7,7 +7,7 @@ import { after, before, beforeEach, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { send, upload } from '../lib/files.mjs';
-import { addRooms, ask, must, operate, startTeam, tokenOf } from '../lib/team.mjs';
+import { addPerson, addRooms, ask, must, operate, startTeam, tokenOf } from '../lib/team.mjs';
 import { deadline, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -147,6 +147,30 @@ test(
   },
 );
 
+test('Forward lists only rooms where one can post, and warns about guests', limit, async () => {
+  await addPerson(cluster, 'gus', { role: 'guest' });
+  await as('Maja', 'POST /api/rooms', { name: 'shop-news', members: ['kari'] });
+  await as('Maja', 'POST /api/rooms', { name: 'shop-rules' });
+  await as('Kari', 'POST /api/rooms', { name: 'shop-talk', members: ['gus'] });
+  for (const [who, name] of [
+    ['Maja', 'news'],
+    ['Maja', 'rules'],
+    ['Kari', 'talk'],
+  ])
+    await as(who, `PATCH /api/rooms/shop-${name}`, { announcement: true });
+  const { number } = await write(room, 'New prices');
+  await open(room);
+  await forward(`#m-${number}`);
+  await page.getByText('Guests will see this message only if').waitFor();
+  await page.keyboard.type('shop');
+  await until('the server has answered', () => tab.named('find').every(one => tab.reply(one)));
+  await becomes(() => page.getByRole('option').allInnerTexts(), ['shop-talk\nhas guests']);
+  await tab.accessible('the dialog');
+  for (const key of ['Tab', 'Tab', 'Space', 'Enter']) await page.keyboard.press(key);
+  await until('the draft', async () => (await tab.text).includes('> New prices'));
+  await as('Kari', 'DELETE /api/rooms/shop-talk/members/gus');
+});
+
 test('a copied text mentions nobody, and keeps its code and addresses', limit, async () => {
   const secret = await privateRoom();
   await as('Kari', `PUT /api/rooms/${room}/members/ola`);
@@ -181,7 +205,7 @@ test('an unknown name or a removed message forwards nothing', limit, async () =>
   await open(room);
   await forward(`#m-${number}`);
   await page.keyboard.type('nowhere\n');
-  await page.getByText('Nothing with that name was found.').waitFor();
+  await page.getByText('Nothing with that name was found').waitFor();
   await as('Kari', `DELETE /api/rooms/${room}/messages/${number}`);
   await page.locator('.gone').waitFor();
   await page.getByRole('combobox', { name: 'Forward' }).fill(room);
