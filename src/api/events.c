@@ -32,6 +32,7 @@ struct history { /* a request for /api/events */
     uint32_t count;              /* lines in `body` */
     size_t step;                 /* events in the last read */
     bool has_more; /* the response is full, and another event of these kinds follows */
+    bool is_for_guest;
     int status;
 };
 
@@ -97,6 +98,13 @@ static bool is_first_mention(const struct history *history, struct event *edit)
     return true;
 }
 
+/* A deleted room may have had the same key, and people whom the new room's guests must not know. */
+static bool is_of_deleted_room(const struct request_context *ctx, const struct event *event)
+{
+    const struct room_card *card = context_card(ctx, event->room);
+    return card == NULL || event->number <= card->state.deleted_number;
+}
+
 static bool on_history_event(void *owner, const struct event *event, struct slice bytes)
 {
     struct history *history = owner;
@@ -109,6 +117,7 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
         (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && api_query_has_all_kinds(query));
     (void)bytes;
     if (!is_export && !is_published_kind(event->kind)) return true;
+    if (history->is_for_guest && is_of_deleted_room(ctx, event)) return true;
     struct event shown = *event;
     if (ctx->route == ROUTE_MY_EVENTS) is_wanted = is_wanted && concerns_bot(ctx, event);
     if (ctx->route == ROUTE_MY_EVENTS && event->kind == EVENT_MESSAGE_EDITED &&
@@ -174,6 +183,8 @@ static void start_read(struct history *history)
 {
     struct request_context *ctx = history->ctx;
     context_update(ctx);
+    history->is_for_guest =
+        account_is_guest(principal_reader(ctx->accounts, &ctx->caller.principal));
     history->end = readable_end(history);
     if (background_read(ctx->thread->background, context_ip(ctx), read_history, on_history_read,
                         history) != 0)

@@ -76,7 +76,7 @@ static void post_rooms(struct request_context *ctx, const struct params *params)
     struct room_access *room =
         web_thread_room(ctx->thread, &ctx->caller.principal, card == NULL ? typed : card->key);
     LOCAL_BUF(path, HTTP_BODY_MAX);
-    if (is_ambiguous) {
+    if (is_ambiguous || (card == NULL && account_is_guest(account))) {
         buf_add(&path, slice_of("/-/rooms?q="));
         text_escape_url(&path, typed);
     } else if (room != NULL) {

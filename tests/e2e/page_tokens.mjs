@@ -118,6 +118,18 @@ describe('the tokens of a page', () => {
       }
     });
 
+    test('it lets no guest into a public room (S-4)', limit, async () => {
+      await addPerson(cluster, 'gus', { role: 'guest' });
+      await must(node, 'POST /api/rooms', kari, { name: 'prices' });
+      const page = await pageOf('kari', '/prices/members');
+      for (const cookie of ['', page.cookie]) {
+        const view = await View.join(page, { socket: await join(page, { cookie }) });
+        await view.submit('add_members', { people: '@gus' });
+        const { members } = await must(node, 'GET /api/rooms/prices/members', kari);
+        assert.equal(members.length, cookie ? 2 : 1);
+      }
+    });
+
     test('a page of any age resumes within 15 minutes of its connection', limit, async () => {
       const page = await pageOf('kari');
       let socket = await join(page, { cookie: page.cookie }),

@@ -245,12 +245,12 @@ static void send_around_stream(struct rooms *rooms, struct topic *topic)
 
 /* ---- edits, removals and reactions ---- */
 
-/* The store may be ahead of this thread's mailbox, where a removal from the room may still wait. So
- * a private text counts only once the thread has the tables of its time. */
+/* The store may be ahead of this thread's mailbox, where a removal or a demotion may still wait. So
+ * a text counts only once the thread has the tables of its time. */
 static bool is_too_new(const struct web_thread *thread, const struct event *message)
 {
     struct changes changes;
-    if (!room_is_private(message->room)) return false;
+    if (!accounts_enabled(thread->accounts) && !room_is_private(message->room)) return false;
     bool is_edited = changes_read(&changes, message->changes) && changes.edits_count > 0;
     return (is_edited ? changes_edit(&changes, changes.edits_count - 1) : message->number) >
            web_thread_known(thread);
