@@ -60,6 +60,35 @@ static void outsiders_get_the_answer_for_a_missing_room(void **state)
     }
 }
 
+static void a_guest_sees_only_their_own_rooms(void **state)
+{
+    struct fixture *fixture = begin(state);
+    const struct chat *chat = &fixture->chat;
+    const struct principal stale = principal_of(account_of_person(chat, LISA));
+    must_act_in(fixture, "tea", OLA, EVENT_ROOM_CREATED, "");
+    must_act_in(fixture, "tea", OLA, EVENT_ROOM_RENAMED, "chai");
+    for (int step = 0; step < 3; step++) {
+        struct accounts *before = accounts_ref(chat->accounts);
+        bool is_inside = step == 1;
+        size_t place = 0;
+        if (step == 0)
+            must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, LISA, "guest");
+        else
+            must_act_in(fixture, "tea", OLA, is_inside ? EVENT_MEMBERS_ADDED : EVENT_MEMBER_REMOVED,
+                        ONLY(LISA));
+        const struct account *guest = account_of_person(chat, LISA);
+        assert_int_equal(has_lost_a_room(before, chat->accounts, &stale), !is_inside);
+        assert_int_equal(may_read_room(chat->accounts, &stale, slice_of("tea")), is_inside);
+        assert_int_equal(may_read(fixture, LISA, "chai"), is_inside);
+        assert_int_equal(catalog_find_for(chat->catalog, guest, slice_of("chai")) != NULL,
+                         is_inside);
+        assert_int_equal(catalog_next_for(chat->catalog, guest, &place) != NULL, is_inside);
+        assert_null(catalog_next_for(chat->catalog, guest, &place));
+        assert_false(may_read(fixture, LISA, "missing"));
+        accounts_unref(before);
+    }
+}
+
 static void members_add_and_managers_remove(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -242,6 +271,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(outsiders_get_the_answer_for_a_missing_room),
+        STORE_TEST(a_guest_sees_only_their_own_rooms),
         STORE_TEST(members_add_and_managers_remove),
         STORE_TEST(a_direct_conversation_keeps_its_people),
         STORE_TEST(every_name_of_a_public_room_stays_its_own),
