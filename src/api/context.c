@@ -61,7 +61,7 @@ static void log_access(const struct request_context *ctx, int status)
     if (status == 410 && (route == ROUTE_JOIN || route == ROUTE_RESET)) line.result = "dead_link";
     if (line.result == NULL) return;
     security_log(line, "method=%s route=%s", http_method_names[ctx->method],
-                 web_route_pattern(route));
+                 route == ROUTE_NONE ? "none" : ctx->match.route->pattern);
 }
 
 /* Sends the response, if there is one. Returns the connection. */
