@@ -66,6 +66,7 @@ step('both are told the next step', async () => {
 
 step('the founder adds the guest, and sees on a phone that they read along', async () => {
   await kari.open(`${node.url}/acme/members`);
+  await kari.page.focus('#members');
   await kari.page.locator('#add-form').getByRole('combobox').fill('Gi');
   await sees(kari, '[role=option]', '@gina · Guest');
   await kari.page.keyboard.press('Enter');
