@@ -175,7 +175,8 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
         input_query(ctx, request, list_fields, is_paged ? QUERY_LENIENT : QUERY_STRICT);
     if (query == NULL) return;
     struct room_id room = room_id_of(room_access_name(ctx->room));
-    struct list list = list_members(ctx->accounts, &room);
+    struct list list =
+        list_members(ctx->accounts, principal_reader(ctx->accounts, &ctx->caller.principal), &room);
     size_t place = list_after(&list, params_get(query, "after"));
     struct buf *body = context_begin_json(ctx);
     buf_add(body, slice_of("\"members\":["));

@@ -76,12 +76,13 @@ struct list list_people(const struct accounts *accounts)
     return sorted(list, by_login);
 }
 
-struct list list_members(const struct accounts *accounts, const struct room_id *room)
+struct list list_members(const struct accounts *accounts, const struct account *reader,
+                         const struct room_id *room)
 {
     struct list list = {.count = 0};
-    for (size_t i = 0; i < accounts_count(accounts); i++)
-        if (account_membership(accounts_at(accounts, i), room) != NULL)
-            add(&list, accounts_at(accounts, i), NULL);
+    const struct account *member;
+    for (size_t place = 0; (member = accounts_next(accounts, reader, room, &place)) != NULL;)
+        add(&list, member, NULL);
     return sorted(list, by_login);
 }
 

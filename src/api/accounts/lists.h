@@ -26,7 +26,8 @@ struct list list_people(const struct accounts *accounts);
 struct list list_bots(const struct accounts *accounts);
 struct list list_invitations(const struct directory *directory);
 /* The people and bots in a room, by login. */
-struct list list_members(const struct accounts *accounts, const struct room_id *room);
+struct list list_members(const struct accounts *accounts, const struct account *reader,
+                         const struct room_id *room);
 /* For pages of a list by login: the place of the first item after this login, and the end of the
  * JSON array with the member "next" if the page ends before `place`. */
 size_t list_after(const struct list *list, struct slice login);
