@@ -124,20 +124,6 @@ static size_t room_people_max(const struct overview_input *input)
     return room_max;
 }
 
-/* All readers of a room get the same list, and a guest must not see who only looks in. So a room
- * with guests lists only its members. Returns how many people are left. */
-static size_t drop_visitors(struct present *here, size_t count, const struct accounts *accounts,
-                            struct slice room)
-{
-    struct room_id id = room_id_of(room);
-    size_t kept = 0;
-    if (accounts_count_guests(accounts, &id) == 0) return count;
-    for (size_t i = 0; i < count; i++)
-        if (account_membership(accounts_find(accounts, &here[i].sender_id), &id) != NULL)
-            here[kept++] = here[i];
-    return kept;
-}
-
 static void fill_people(struct overview *overview, const struct overview_input *input,
                         size_t room_max, size_t max)
 {
@@ -145,9 +131,7 @@ static void fill_people(struct overview *overview, const struct overview_input *
     for (size_t i = 0; i < input->shown_count; i++) {
         struct slice room = input->shown[i];
         size_t all = presence_list(input->presence, room, here, room_max);
-        size_t listed = all < room_max ? all : room_max;
-        size_t count = drop_visitors(here, listed, input->chat->accounts, room);
-        all -= listed - count;
+        size_t count = all < room_max ? all : room_max;
         for (size_t k = 0; k < count && overview->people_count < max; k++) {
             struct overview_person *person = &overview->people[overview->people_count++];
             *person = (struct overview_person){.here = (uint32_t)all,
