@@ -499,11 +499,15 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
 
   /api/pictures/{number}/{place}:
-    parameters: [*number, *place]
+    parameters:
+      - *number
+      - *place
+      - {name: key, in: query, description: From the picture's URL in a page, schema: {type: string}}
     get:
       tags: [Files]
       operationId: readPicture
       summary: An account's present picture
+      description: Without `key`, a guest gets only the pictures of people whom they see.
       parameters: *reading
       responses: *file
 

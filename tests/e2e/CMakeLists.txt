@@ -61,7 +61,8 @@ livetea_e2e(manual core)
 set_property(TEST e2e.manual APPEND PROPERTY ENVIRONMENT
     "LIVETEA_MANUAL=$<TARGET_FILE:livetea_manual>")
 add_dependencies(core_programs livetea_manual)
-foreach(name checkers search hooks hidden_room names rooms_api api_changes commands entry_points)
+foreach(name checkers search hooks hidden_room names rooms_api api_changes commands entry_points
+        guest_people)
     livetea_e2e(${name} core)
 endforeach()
 
