@@ -74,7 +74,7 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
                                    .target = slice_trim(buf_slice(&logins))});
 }
 
-/* ---- mentions that reach nobody, or people who are not in a private room ---- */
+/* ---- mentions that reach nobody, or people who cannot read the room ---- */
 
 static bool is_restricted(const struct live *live, const struct room_card *card)
 {
@@ -86,12 +86,13 @@ struct misses {
     const struct accounts *accounts;
     const struct account *writer;
     const struct live *live;
-    const struct room_card *closed; /* the room, if people can be added to it and it is private */
-    const struct room_card *direct; /* the room, if it is a direct conversation */
+    const struct room_card *room;
+    bool may_add; /* the writer can add people to the room */
     struct id_list outsiders;
     struct buf *names; /* that reach nobody */
     size_t names_count;
-    bool has_person, has_everybody, has_barred, has_outsider, has_writer; /* among those names */
+    bool has_person, has_everybody, has_barred, has_outsider, has_guest,
+        has_writer; /* among those names */
 };
 
 static void add_name(struct misses *misses, struct slice name)
@@ -104,13 +105,15 @@ static void add_name(struct misses *misses, struct slice name)
 static void take_part(void *owner, const struct part *part)
 {
     struct misses *misses = owner;
-    if (part->person != NULL && misses->closed != NULL && misses->outsiders.count < OUTSIDERS_MAX &&
-        account_membership(part->person, &misses->closed->id) == NULL)
+    bool is_outside = part->person != NULL && !reader_sees_room(part->person, misses->room->key);
+    bool may_add =
+        misses->may_add && (!account_is_guest(part->person) ||
+                            room_is_managed_by(misses->accounts, misses->room, misses->writer));
+    if (is_outside && may_add && misses->outsiders.count < OUTSIDERS_MAX)
         id_list_put(&misses->outsiders, &part->person->id);
-    if (part->person != NULL && misses->direct != NULL &&
-        account_membership(part->person, &misses->direct->id) == NULL) {
+    if (is_outside && !may_add) {
         add_name(misses, part->text);
-        misses->has_outsider = true;
+        *(misses->may_add ? &misses->has_guest : &misses->has_outsider) = true;
     } else if (account_is_bot(part->person) && bot_marks_scope(part->person) == SCOPE_WRITE) {
         add_name(misses, part->text);
         misses->has_writer = true;
@@ -130,20 +133,23 @@ static void take_part(void *owner, const struct part *part)
         *(is_all ? &misses->has_everybody : &misses->has_person) = true;
 }
 
-/* Like a named person, a group's member is not reached outside a private room. */
+/* Like a named person, a group's member is not reached outside a private room. Its guests are not
+ * offered, because the writer may not have thought of them. */
 static void take_group(struct misses *misses, const struct command *command,
                        const struct mention *group)
 {
-    const struct room_card *room = misses->closed != NULL ? misses->closed : misses->direct;
+    if (!room_is_private(misses->room->key)) return;
     bool has_reached = false;
-    for (size_t at = 0; room != NULL && at < group->ids.len; at += sizeof(struct sender_id)) {
+    for (size_t at = 0; at < group->ids.len; at += sizeof(struct sender_id)) {
         const struct sender_id *id = (const void *)(group->ids.at + at);
-        if (account_membership(accounts_find(misses->accounts, id), &room->id) != NULL)
+        const struct account *person = accounts_find(misses->accounts, id);
+        if (reader_sees_room(person, misses->room->key))
             has_reached |= !sender_id_equal(id, &command->sender_id);
-        else if (room == misses->closed && misses->outsiders.count < OUTSIDERS_MAX)
+        else if (misses->may_add && !account_is_guest(person) &&
+                 misses->outsiders.count < OUTSIDERS_MAX)
             id_list_put(&misses->outsiders, id);
     }
-    if (misses->direct == NULL || has_reached) return;
+    if (misses->may_add || has_reached) return;
     LOCAL_BUF(name, TEXT_MAX);
     buf_printf(&name, "@%.*s", (int)group->len, command->text.at + group->at);
     add_name(misses, buf_slice(&name));
@@ -159,6 +165,7 @@ static char *explain(const struct misses *misses, bool is_in_thread)
     if (misses->has_barred)
         markup_add(&hint, " Only a room's managers can notify all its members.");
     if (misses->has_writer) markup_add(&hint, " That bot only writes, and cannot read.");
+    if (misses->has_guest) markup_add(&hint, " Only a manager of this room can add a guest.");
     if (misses->has_outsider)
         markup_add(&hint, " Only the people in this conversation can read it.");
     if (misses->has_everybody)
@@ -181,10 +188,8 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
                               .number = UINT64_MAX,
                               .writer = command->sender_id,
                               .has_no_audience = command->thread != 0 && !command->is_broadcast};
-    if (card_is_direct(card))
-        misses.direct = card;
-    else if (room_is_private(card->key))
-        misses.closed = card;
+    misses.room = card;
+    misses.may_add = !card_is_direct(card) && !account_is_guest(misses.writer);
     /* An edit names no thread, so its hint goes to the open one, which may cover the room. */
     belonging->thread =
         command->kind == EVENT_MESSAGE_EDITED ? live->reader->thread : command->thread;
@@ -224,6 +229,7 @@ static void add_outsiders(struct buf *out, const struct belonging *belonging,
         if (account_membership(account, &card->id) != NULL) continue;
         if (count++ > 0) buf_add(out, slice_of(", "));
         buf_add(out, account_name(account));
+        if (account_is_guest(account)) buf_add(out, slice_of(" (guest)"));
     }
     if (count > 0)
         buf_printf(out, " %s not in this room, and %s told. Members can read all earlier messages.",
