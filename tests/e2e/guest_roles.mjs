@@ -128,7 +128,7 @@ describe('the role of a guest', { skip }, () => {
     await addPerson(cluster, 'inside', { role: 'guest' });
     await addPerson(cluster, 'plain');
     await must(node, 'POST /api/rooms', boss, { name: 'open', members: ['plain', 'inside'] });
-    const { key } = await must(node, 'POST /api/rooms', boss, {
+    const { room: key } = await must(node, 'POST /api/rooms', boss, {
       name: 'Shut',
       private: true,
       members: ['inside'],

@@ -23,7 +23,7 @@ target_link_libraries(test_checker PRIVATE livetea_base)
 
 # What both simulations share: the oracle for unread counts, and the tour through all kinds.
 add_library(livetea_oracle STATIC checker_counts.c checker_states.c kind_counts.c oracle.c
-    oracle_later.c oracle_rules.c tour.c)
+    oracle_guests.c oracle_later.c oracle_rules.c tour.c)
 target_link_libraries(livetea_oracle PUBLIC livetea_projections
     PRIVATE livetea_declared livetea_compiler)
 

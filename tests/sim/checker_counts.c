@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/mem.h"
+#include "chat/permissions.h"
 #include "projections/checkpoint.h"
 #include "projections/replay.h"
 #include "projections/summary.h"
@@ -298,6 +299,32 @@ static bool has_right_later(const struct comparing *c)
     return true;
 }
 
+static bool sees_the_right_things(const struct comparing *c)
+{
+    const struct oracle *oracle = c->oracle;
+    const struct accounts *accounts = c->node->accounts;
+    const char *wrong = NULL;
+    if (!c->person->has_account) return true;
+    struct principal reader = principal_of(accounts_find(accounts, &c->person->id));
+    for (size_t i = 0; i < oracle->rooms_count; i++) {
+        const char *key = oracle->rooms[i].key;
+        if (may_read_room(accounts, &reader, slice_from(key)) !=
+            oracle_may_read(oracle, c->person, i))
+            wrong = key;
+    }
+    for (size_t i = 0; i < oracle->people_count; i++) {
+        const struct oracle_person *other = &oracle->people[i];
+        if (other->has_account &&
+            may_see_person(accounts, &reader, accounts_find(accounts, &other->id)) !=
+                oracle_may_see(oracle, c->person, other))
+            wrong = name_of(other);
+    }
+    if (wrong != NULL)
+        errmsg_set(c->errmsg, "%s, %s: '%s' is wrongly shown or hidden", c->node->name,
+                   name_of(c->person), wrong);
+    return wrong == NULL;
+}
+
 static bool is_right_on(struct comparing *c, const struct counted_node *node)
 {
     c->node = node;
@@ -308,7 +335,8 @@ static bool is_right_on(struct comparing *c, const struct counted_node *node)
                                       .position = position_of,
                                       .owner = node->markers};
     inbox_open(&c->reader);
-    return has_right_lists(c) && has_right_later(c) && has_right_counts(c);
+    return sees_the_right_things(c) && has_right_lists(c) && has_right_later(c) &&
+           has_right_counts(c);
 }
 
 /* ---- everybody ---- */
@@ -334,7 +362,9 @@ bool counts_check(const struct oracle *oracle, const struct counted_node *nodes,
     struct oracle_verdict *verdicts = mem_new_array(oracle->messages_count + 1, sizeof *verdicts);
     struct comparing c = {.oracle = oracle, .verdicts = verdicts, .errmsg = errmsg};
     uint32_t checksum = checkpoint_checksum(nodes[0].projections);
-    bool is_right = true;
+    bool is_right = oracle->broken_rule == NULL;
+    if (!is_right)
+        errmsg_set(errmsg, "event %" PRIu64 ": %s", oracle->broken_by, oracle->broken_rule);
     for (size_t k = 0; is_right && k < count; k++)
         is_right = has_equal_rows(oracle, &nodes[k], checksum, errmsg) &&
                    has_no_leftovers(oracle, &nodes[k], errmsg) &&
@@ -343,6 +373,7 @@ bool counts_check(const struct oracle *oracle, const struct counted_node *nodes,
         c.person = &oracle->people[i];
         if (!oracle_is_reader(oracle, c.person)) continue;
         oracle_judge(verdicts, oracle, c.person);
+        counted->guests += c.person->is_guest;
         add_counted(counted, verdicts, oracle->messages_count);
         for (size_t k = 0; is_right && k < count; k++)
             is_right = is_right_on(&c, &nodes[k]);

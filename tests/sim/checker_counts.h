@@ -21,7 +21,7 @@ struct counted_node {
 };
 
 struct counted { /* what the comparisons have met, for all people together */
-    uint64_t readers, messages, mentions, replies, read_items, saved, reminders;
+    uint64_t readers, guests, messages, mentions, replies, read_items, saved, reminders;
 };
 
 /* Returns false at the first difference, and explains it. Adds to `counted`. */

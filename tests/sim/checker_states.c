@@ -100,7 +100,7 @@ static bool ends(const struct event *later, const struct event *event)
                (later->kind == EVENT_ROOM_DELETED || event->number <= later->about);
     case EVENT_SETTINGS_SHARED: return event->kind == later->kind;
     default:
-        return (later->kind == event->kind || later->kind == EVENT_ACCOUNT_ERASED) &&
+        return (general_kind(later->kind) == event->kind || later->kind == EVENT_ACCOUNT_ERASED) &&
                is_property_kind(event->kind) && sender_id_equal(&later->account, &event->account);
     }
 }
@@ -121,6 +121,10 @@ static const char *judge(const struct chat *chat, const struct history *history,
     if (account->is_erased && is_erasable(event))
         return declared_is_kept(account, event->kind, slice_of("")) ? NULL : "outlives its account";
     if (is_ended) return NULL;
+    for (size_t i = event->number; event->kind == EVENT_CODES_GUESSED && i < history->count; i++) {
+        const struct event *later = &history->events[i];
+        if (later->kind == EVENT_TIME_SET_BACK && later->at_ms == account->guessed_ms) return NULL;
+    }
     if (event->is_erased) return event->number <= restored ? NULL : "has lost its body";
     return declared_is_kept(account, event->kind, event->body) ? NULL : "is not in its account";
 }

@@ -121,6 +121,7 @@ static int search(struct taken *taken, struct command_response *response)
     uint32_t format =
         command->thread != 0 || command->kind == EVENT_MESSAGE_PINNED || command->files.len > 0 ? 3
                                                                                                 : 2;
+    if (command->kind == EVENT_GUEST_ROLE_SET) format = FORMAT_GUESTS;
     int rv = event_reader_command(computer->reader, &command->id, &number);
     if (rv == ERR_NOT_FOUND) command->unseen_up_to = meta.number;
     if (rv == 0) rv = event_reader_get(computer->reader, number, &event, NULL);

@@ -34,6 +34,19 @@ static unsigned anybody(struct company *company)
     return (unsigned)draw(&company->chance, PEOPLE);
 }
 
+/* A guest can mention only the groups that they are in. */
+static bool is_hidden_group(const struct oracle *oracle, const struct sender_id *writer,
+                            struct slice key)
+{
+    for (size_t i = 0; i < oracle->people_count; i++) {
+        if (!sender_id_equal(&oracle->people[i].id, writer)) continue;
+        for (size_t room = 0; room < oracle->rooms_count; room++)
+            if (slice_is(key, oracle->rooms[room].key))
+                return !oracle_may_read(oracle, &oracle->people[i], room);
+    }
+    return false;
+}
+
 /* Fails the seed unless the list's groups have exactly the people whom the oracle expects. */
 static void check_groups(struct company *company, const struct command *command)
 {
@@ -44,7 +57,8 @@ static void check_groups(struct company *company, const struct command *command)
         bool is_expected = false, is_listed = false;
         while (words.len > 0) {
             struct slice word = slice_cut(&words, ' ');
-            is_expected |= slice_take(&word, "@") && oracle_is_in_group(oracle, person, word);
+            is_expected |= slice_take(&word, "@") && oracle_is_in_group(oracle, person, word) &&
+                           !is_hidden_group(oracle, &command->sender_id, word);
         }
         for (struct mention one; mentions_next(&list, &one);)
             for (size_t at = 0; one.kind == MENTION_GROUP && at < one.ids.len;
@@ -333,23 +347,43 @@ static void manage(struct doing *doing)
         buf_add(doing->text, slice_from(PICK(doing->company, names)));
 }
 
+static void set_role(struct doing *doing)
+{
+    static const char *const roles[] = {"member", "member", "member", "admin"};
+    manage(doing);
+    bool is_guest = doing->command.kind == EVENT_GUEST_ROLE_SET;
+    buf_add(doing->text, slice_from(is_guest ? "guest" : PICK(doing->company, roles)));
+}
+
 /* ---- choosing ---- */
 
 static const struct {
     unsigned share;
     enum event_kind kind;
     void (*prepare)(struct doing *doing);
-} deeds[] = {{50, EVENT_MESSAGE_SENT, write_text},    {8, EVENT_MESSAGE_SENT, quote},
-             {50, EVENT_MESSAGE_SENT, reply},         {20, EVENT_MESSAGE_EDITED, change_own},
-             {12, EVENT_MESSAGE_REMOVED, change_own}, {2, EVENT_REACTION_CHANGED, react},
-             {20, EVENT_THREAD_FOLLOWED, follow},     {30, EVENT_LATER_SET, save},
-             {12, EVENT_LATER_SET, snooze_or_finish}, {36, EVENT_LATER_DUE, remind},
-             {3, EVENT_MESSAGES_EXPIRED, expire},     {1, EVENT_ROOM_DELETED, delete_room},
-             {10, EVENT_ROOM_CREATED, create},        {14, EVENT_MEMBERS_ADDED, name_member},
-             {10, EVENT_MEMBER_REMOVED, name_member}, {8, EVENT_ROOM_MARKED, mark},
-             {8, EVENT_ROOM_GROUP_SET, switch_group}, {6, EVENT_NAME_SET, manage},
-             {1, EVENT_ACCOUNT_DEACTIVATED, manage},  {4, EVENT_ACCOUNT_ACTIVATED, manage},
-             {1, EVENT_ACCOUNT_ERASED, manage}};
+} deeds[] = {{50, EVENT_MESSAGE_SENT, write_text},
+             {8, EVENT_MESSAGE_SENT, quote},
+             {50, EVENT_MESSAGE_SENT, reply},
+             {20, EVENT_MESSAGE_EDITED, change_own},
+             {12, EVENT_MESSAGE_REMOVED, change_own},
+             {2, EVENT_REACTION_CHANGED, react},
+             {20, EVENT_THREAD_FOLLOWED, follow},
+             {30, EVENT_LATER_SET, save},
+             {12, EVENT_LATER_SET, snooze_or_finish},
+             {36, EVENT_LATER_DUE, remind},
+             {3, EVENT_MESSAGES_EXPIRED, expire},
+             {1, EVENT_ROOM_DELETED, delete_room},
+             {10, EVENT_ROOM_CREATED, create},
+             {14, EVENT_MEMBERS_ADDED, name_member},
+             {10, EVENT_MEMBER_REMOVED, name_member},
+             {8, EVENT_ROOM_MARKED, mark},
+             {8, EVENT_ROOM_GROUP_SET, switch_group},
+             {6, EVENT_NAME_SET, manage},
+             {1, EVENT_ACCOUNT_DEACTIVATED, manage},
+             {4, EVENT_ACCOUNT_ACTIVATED, manage},
+             {1, EVENT_ACCOUNT_ERASED, manage},
+             {5, EVENT_GUEST_ROLE_SET, set_role},
+             {7, EVENT_ROLE_SET, set_role}};
 
 static const char *choose_room(struct company *company)
 {

@@ -41,7 +41,7 @@ static enum checker_kind kind_of(const struct event *event)
     if (event->kind == EVENT_ACCOUNT_CREATED && !slice_starts(event->body, slice_of("bot ")))
         return JOINS;
     for (int kind = 0; kind < CHECKER_KINDS; kind++)
-        if (deed_kinds[kind] == event->kind) return (enum checker_kind)kind;
+        if (deed_kinds[kind] == general_kind(event->kind)) return (enum checker_kind)kind;
     return ADDS_BOT; /* its token */
 }
 
@@ -184,7 +184,8 @@ static uint64_t account_state(const struct chat *chat, const struct event *event
     case EVENT_INVITATION_MADE:
         return credential == NULL ? 0 : checker_invitation(credential->uses_left);
     default:
-        return checker_person(account->is_active, account->is_erased, account->role != ROLE_MEMBER);
+        return checker_person(account->is_active, account->is_erased,
+                              account->role != ROLE_MEMBER && account->role != ROLE_GUEST);
     }
 }
 

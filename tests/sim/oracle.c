@@ -75,14 +75,24 @@ bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *p
                                 : person->name[0] != '\0';
 }
 
+static void take_role(struct oracle_person *person, const struct event *event)
+{
+    person->is_admin = slice_starts(event->body, slice_of("admin"));
+    person->is_guest = slice_starts(event->body, slice_of("guest"));
+}
+
 static void take_account(struct oracle *oracle, const struct event *event)
 {
     struct oracle_person *person = person_of(oracle, &event->account);
     switch ((int)event->kind) {
     case EVENT_ACCOUNTS_ENABLED: oracle->has_accounts = true; break;
+    case EVENT_ROLE_SET:
+    case EVENT_GUEST_ROLE_SET: take_role(person, event); break;
+    case EVENT_GUEST_CREATED:
     case EVENT_ACCOUNT_CREATED:
         if (slice_starts(event->body, slice_of("bot "))) break;
         *person = (struct oracle_person){.id = person->id, .has_account = true, .is_active = true};
+        take_role(person, event);
         break;
     case EVENT_LOGIN_SET:
         set_lower(person->login, event->body);
@@ -131,6 +141,7 @@ static void take_members(struct oracle *oracle, size_t room, const struct event 
 {
     struct sender_id id = event->sender_id;
     if (event->kind == EVENT_ROOM_CREATED) oracle->rooms[room].is_direct = event->body.len > 0;
+    if (event->kind == EVENT_ROOM_CREATED) oracle->rooms[room].creator = id;
     if (event->kind == EVENT_ROOM_MARKED || event->body.len == 0)
         change_member(&person_of(oracle, &id)->in[room], event);
     for (struct slice rest = event->body;
@@ -322,6 +333,10 @@ void oracle_take(struct oracle *oracle, const struct event *event)
         return;
     }
     size_t room = room_of(oracle, event->room);
+    if (oracle->broken_rule == NULL) {
+        oracle->broken_rule = oracle_broken_rule(oracle, event, room);
+        oracle->broken_by = event->number;
+    }
     struct oracle_message *about = find(oracle, event->about);
     if (about != NULL && event->kind == EVENT_MESSAGE_EDITED) take_text(oracle, about, event);
     if (about != NULL && event->kind == EVENT_MESSAGE_REMOVED) about->is_removed = true;

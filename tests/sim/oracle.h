@@ -16,6 +16,7 @@ enum { ORACLE_ROOMS = 40, ORACLE_WORDS = 12, ORACLE_WORD_SIZE = 48 };
 struct oracle_room {
     char key[ROOM_MAX + 1];
     struct room_key marker;
+    struct sender_id creator;
     bool is_private, is_direct, is_group;
     uint64_t gone_number; /* messages up to this event are deleted */
 };
@@ -29,7 +30,7 @@ struct oracle_member {
 
 struct oracle_person { /* an account, or a visitor of an open cluster */
     struct sender_id id;
-    bool has_account, is_active;
+    bool has_account, is_active, is_admin, is_guest;
     char login[ORACLE_WORD_SIZE], name[ORACLE_WORD_SIZE]; /* a visitor has only a name */
     uint64_t login_number, name_number;                   /* of the events that set them */
     struct oracle_member in[ORACLE_ROOMS];
@@ -80,6 +81,8 @@ struct oracle_marker {
 struct oracle { /* begins as zeros */
     uint64_t number;
     bool has_accounts;
+    const char *broken_rule; /* the first result of oracle_broken_rule, or NULL */
+    uint64_t broken_by;      /* number of that event */
     struct oracle_room rooms[ORACLE_ROOMS];
     struct oracle_person *people;
     struct oracle_message *messages; /* by rising number */
@@ -107,6 +110,14 @@ bool oracle_is_in_group(const struct oracle *oracle, const struct oracle_person 
                         struct slice key);
 /* Can the person open a page? */
 bool oracle_is_reader(const struct oracle *oracle, const struct oracle_person *person);
+
+/* ---- in oracle_guests.c ---- */
+
+bool oracle_may_read(const struct oracle *oracle, const struct oracle_person *person, size_t room);
+bool oracle_may_see(const struct oracle *oracle, const struct oracle_person *person,
+                    const struct oracle_person *other);
+/* Returns why the chat should have rejected the next event because of a guest, or NULL. */
+const char *oracle_broken_rule(const struct oracle *oracle, const struct event *event, size_t room);
 
 /* ---- in oracle_later.c ---- */
 

@@ -181,7 +181,7 @@ static struct oracle_verdict judge(const struct question *q, bool *has_mention)
 {
     struct oracle_verdict verdict = {.is_unread = false};
     if (!oracle_is_there(q->oracle, q->message)) return verdict;
-    if (q->room->is_private && q->member->since == 0) return verdict;
+    if (!oracle_may_read(q->oracle, q->person, q->message->room)) return verdict;
     verdict.later = oracle_item_of(q->oracle, q->person, q->message);
     /* A visitor gets mentions and replies once their browser has a name. */
     bool is_for_lists = !is_own(q, q->message) && (q->person->has_account || q->all != 0);

@@ -172,6 +172,7 @@ void users_tell_readers(struct computer *computer)
         if (!room_is_private(key)) continue;
         uint64_t *people = &readers.of[rooms_number(key)];
         for (size_t i = 0; i < accounts_count(chat->accounts); i++) {
+            if (accounts_at(chat->accounts, i)->role == ROLE_OPERATOR) continue; /* reads all */
             struct principal principal = principal_of(accounts_at(chat->accounts, i));
             if (may_read_room(chat->accounts, &principal, key))
                 *people |= checker_bit(client_of_id(&principal.id));

@@ -89,6 +89,11 @@ bool team_choose(const struct client *client, struct deed *deed)
     } else if (client->race_room != 0) {
         deed->room = client->race_room;
         return false;
+    } else if (client->deed.kind != CREATES && draw_chance(schedule, 8)) {
+        deed->kind = SETS_ROLE; /* it races with the other client's commands */
+        deed->is_by_operator = true;
+        deed->is_guest = draw_chance(schedule, 60);
+        deed->account = users->clients[draw(schedule, users->options.clients)].name;
     } else if (client->deed.kind != CREATES && draw_chance(schedule, 25)) {
         manage(client, deed);
     } else if (client->deed.kind == CREATES || draw_chance(schedule, 60)) {
@@ -112,6 +117,10 @@ void team_command(const struct deed *deed, struct command *command, struct buf *
     }
     if (!is_about_person(deed->kind)) return;
     enum role role = deed->is_admin ? ROLE_ADMIN : ROLE_MEMBER;
+    if (deed->is_guest) {
+        role = ROLE_GUEST;
+        command->kind = EVENT_GUEST_ROLE_SET;
+    }
     struct account_body body = {
         .role = role,
         .text = command->text,

@@ -93,6 +93,7 @@ static bool report(const struct company_totals *totals)
     for (int i = 0; i < COMPANY_FACTS; i++)
         is_rich &= print_figure(facts[i], totals->facts[i]);
     is_rich &= print_figure("times a person was compared on all replicas", totals->counted.readers);
+    is_rich &= print_figure("times that person was a guest", totals->counted.guests);
     is_rich &= print_figure("unread messages", totals->counted.messages);
     is_rich &= print_figure("unread mentions", totals->counted.mentions);
     is_rich &= print_figure("unread replies", totals->counted.replies);

@@ -36,6 +36,8 @@ static const struct step later_steps[] = {
     {EVENT_TOKEN_SET, PERSON, NULL, ALONE},
     {EVENT_PUSH_KEY_MADE, OPERATOR, NULL, ALONE},
     {EVENT_INVITATION_MADE, OPERATOR, NULL, ALONE},
+    {EVENT_GUEST_INVITED, OPERATOR, NULL, ALONE},
+    {EVENT_GUEST_CREATED, OPERATOR, "guest", ALONE},
     {EVENT_FACTOR_ENDED, PERSON, NULL, ALONE},
     {EVENT_SESSION_BEGAN, PERSON, NULL, NAMES(EVENT_PASSWORD_SET)},
     {EVENT_SESSION_RENEWED, PERSON, NULL, NAMES(EVENT_SESSION_BEGAN)},
@@ -78,6 +80,7 @@ static const struct step later_steps[] = {
     {EVENT_REACTION_REMOVED, OPERATOR, THUMB, NAMES(EVENT_MESSAGE_SENT)},
     /* It dates the message to 1970, so that every clock finds it due. */
     {EVENT_MESSAGES_EXPIRED, OPERATOR, "$ 1", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_GUEST_ROLE_SET, OPERATOR, NULL, ALONE},
     {EVENT_MESSAGE_SENT, PERSON, "to go with its room", ALONE},
     {EVENT_MEMBER_REMOVED, OPERATOR, "@", ALONE},
     {EVENT_MEMBERS_ADDED, OPERATOR, "@", ALONE},
@@ -150,7 +153,7 @@ static void add_body(struct buf *out, const struct step *step, struct tour_stop 
 static bool is_about_operator(enum event_kind kind)
 {
     return kind_has(kind, KIND_OF_TEAM) || kind == EVENT_PUSH_KEY_MADE ||
-           kind == EVENT_INVITATION_MADE;
+           general_kind(kind) == EVENT_INVITATION_MADE;
 }
 
 struct command tour_command(const struct tour *tour, struct tour_stop stop, struct buf *room,
@@ -163,6 +166,7 @@ struct command tour_command(const struct tour *tour, struct tour_stop stop, stru
                               .sender_id = step.sender == OPERATOR ? tour->operator_id : person};
     if (is_account_kind(step.kind))
         command.account = is_about_operator(step.kind) ? tour->operator_id : person;
+    if (step.kind == EVENT_GUEST_CREATED) command.account.bytes[7]++; /* a second person */
     if (!is_roomless_kind(step.kind)) {
         buf_printf(room, "tour-%u", stop.round);
         command.about = stop.named;

@@ -26,7 +26,7 @@ struct deed { /* what a command does */
     bool is_by_operator;             /* the client sends it with the operator's id */
     unsigned account, inviter, uses; /* see struct checker_line for these */
     uint64_t link, people;
-    bool is_admin, is_archived;
+    bool is_admin, is_guest, is_archived;
     unsigned files_count;
     struct known_file *files[DEED_FILES_MAX];
     struct tour_stop stop; /* for TOURS */

@@ -1,0 +1,71 @@
+/* The oracle's model of guests: what they see, and which events must never happen. */
+#include "oracle.h"
+
+bool oracle_may_read(const struct oracle *oracle, const struct oracle_person *person, size_t room)
+{
+    return person->in[room].since != 0 || (!oracle->rooms[room].is_private && !person->is_guest);
+}
+
+bool oracle_may_see(const struct oracle *oracle, const struct oracle_person *person,
+                    const struct oracle_person *other)
+{
+    for (size_t room = 0; room < oracle->rooms_count; room++)
+        if (person->in[room].since != 0 && other->in[room].since != 0) return true;
+    return !person->is_guest || person == other;
+}
+
+/* Returns somebody without an account or rooms for an unknown id. */
+static const struct oracle_person *find(const struct oracle *oracle, const struct sender_id *id)
+{
+    static const struct oracle_person nobody;
+    for (size_t i = 0; i < oracle->people_count; i++)
+        if (sender_id_equal(&oracle->people[i].id, id)) return &oracle->people[i];
+    return &nobody;
+}
+
+/* The operator is the only sender without an account who changes memberships. */
+static bool manages(const struct oracle *oracle, const struct oracle_person *person, size_t room)
+{
+    const struct oracle_person *creator = find(oracle, &oracle->rooms[room].creator);
+    if (!person->has_account || person->is_admin || person == creator) return true;
+    return oracle->rooms[room].is_private &&
+           (creator->is_guest || !creator->is_active || creator->in[room].since == 0);
+}
+
+static bool is_open_to_guests(const struct event *event)
+{
+    switch ((int)event->kind) {
+    case EVENT_MESSAGE_SENT:
+    case EVENT_MESSAGE_EDITED:
+    case EVENT_MESSAGE_REMOVED:
+    case EVENT_MESSAGE_PINNED:
+    case EVENT_REACTION_CHANGED:
+    case EVENT_THREAD_FOLLOWED:
+    case EVENT_LATER_SET:
+    case EVENT_ROOM_MARKED:
+    case EVENT_MEMBER_REMOVED: return true;
+    default: return event->kind == EVENT_ROOM_CREATED && event->body.len > 0;
+    }
+}
+
+const char *oracle_broken_rule(const struct oracle *oracle, const struct event *event, size_t room)
+{
+    const struct oracle_person *sender = find(oracle, &event->sender_id);
+    enum event_kind kind = event->kind;
+    struct sender_id id;
+    if (sender->is_guest && !is_open_to_guests(event)) return "a guest has managed a room";
+    if (sender->is_guest && kind != EVENT_ROOM_CREATED && sender->in[room].since == 0)
+        return "a guest has acted outside their rooms";
+    for (struct slice rest = event->body;
+         slice_to_bytes(slice_first(rest, 2 * sizeof id), &id, sizeof id);
+         rest = slice_skip(rest, 2 * sizeof id)) {
+        const struct oracle_person *other = find(oracle, &id);
+        if (kind == EVENT_ROOM_CREATED && !oracle_may_see(oracle, sender, other))
+            return "a guest has opened a conversation with a stranger";
+        if (kind == EVENT_MEMBER_REMOVED && sender->is_guest && other != sender)
+            return "a guest has removed somebody";
+        if (kind == EVENT_MEMBERS_ADDED && other->is_guest && !manages(oracle, sender, room))
+            return "somebody who does not manage the room has added a guest";
+    }
+    return NULL;
+}
