@@ -378,6 +378,19 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
     return NULL;
 }
 
+/* permissions.h declares it. It is here because permissions.c calls this file. */
+bool reader_sees_person(const struct account *reader, const struct account *person)
+{
+    if (person == NULL) return false;
+    if (!account_is_guest(reader) || sender_id_equal(&reader->id, &person->id)) return true;
+    /* Going through the shorter list keeps a guest with thousands of conversations cheap. */
+    bool has_fewer = reader->memberships_count < person->memberships_count;
+    const struct account *few = has_fewer ? reader : person, *many = has_fewer ? person : reader;
+    for (size_t i = 0; i < few->memberships_count; i++)
+        if (account_membership(many, &few->memberships[i].room) != NULL) return true;
+    return false;
+}
+
 const struct account *accounts_next(const struct accounts *accounts, const struct account *reader,
                                     const struct room_id *room, size_t *place)
 {

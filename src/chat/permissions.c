@@ -87,18 +87,6 @@ bool may_create_rooms(const struct accounts *accounts, const struct principal *p
     return !account_is_guest(accounts_find(accounts, &principal->id));
 }
 
-bool reader_sees_person(const struct account *reader, const struct account *person)
-{
-    if (person == NULL) return false;
-    if (!account_is_guest(reader) || sender_id_equal(&reader->id, &person->id)) return true;
-    /* Going through the shorter list keeps a guest with thousands of conversations cheap. */
-    bool has_fewer = reader->memberships_count < person->memberships_count;
-    const struct account *few = has_fewer ? reader : person, *many = has_fewer ? person : reader;
-    for (size_t i = 0; i < few->memberships_count; i++)
-        if (account_membership(many, &few->memberships[i].room) != NULL) return true;
-    return false;
-}
-
 bool may_see_person(const struct accounts *accounts, const struct principal *principal,
                     const struct account *person)
 {

@@ -118,7 +118,7 @@ test('a preview, a description and a status do not expand a hidden login', async
   await api('gus', 'PUT /api/me/status', { text: 'with @hilda' });
   await api('park', 'PATCH /api/rooms/acme', { description: 'ask @hilda' });
   // A preview cuts off the end of the code, so its content looks like a mention.
-  const { number } = await write('gus', `\`cut @hilda ${'and so on '.repeat(150)}\``);
+  const { number } = await write('gus', `\`cut @hilda ${'and so on '.repeat(150)}end\``);
   await api('gus', 'POST /api/rooms/acme/messages', { text: 'quoted', reply_to: number });
   const view = await open(t, 'gus');
   await view.push('person', { login: 'gus' });
