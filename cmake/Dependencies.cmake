@@ -87,15 +87,20 @@ if(NOT ESBUILD)
     message(FATAL_ERROR "Building Live Tea needs esbuild. ${LIVETEA_SETUP}")
 endif()
 
-# The stock browser clients, the icons and the emoji, in the versions of package-lock.json.
+# The stock browser clients, icons, emoji and common passwords, in the versions of package-lock.json.
 # scripts/setup fetches their npm packages. Without a network, -DLIVETEA_CLIENTS=DIR names a folder
-# with the four packages, or with just these parts of them.
+# with the five packages, or with just these parts of them.
 set(LIVETEA_CLIENTS ${CMAKE_SOURCE_DIR}/node_modules CACHE PATH
-    "Folder with phoenix.min.js, phoenix_live_view.min.js, emoji.json and icons/, or with their npm packages")
+    "Folder with phoenix.min.js, phoenix_live_view.min.js, emoji.json, passwords.json and icons/, or with their npm packages")
 set(only_there NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH NO_CACHE)
 find_file(emoji_json emoji.json PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES emoji-datasource ${only_there})
 if(NOT emoji_json)
     message(FATAL_ERROR "emoji.json of emoji-datasource is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
+endif()
+find_file(passwords_json passwords.json PATHS ${LIVETEA_CLIENTS}
+    PATH_SUFFIXES @zxcvbn-ts/language-common/src ${only_there})
+if(NOT passwords_json)
+    message(FATAL_ERROR "passwords.json of @zxcvbn-ts/language-common is not in ${LIVETEA_CLIENTS}. ${LIVETEA_SETUP}")
 endif()
 find_path(lucide_icons search.svg PATHS ${LIVETEA_CLIENTS} PATH_SUFFIXES lucide-static/icons icons ${only_there})
 if(NOT lucide_icons)

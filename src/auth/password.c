@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "common_passwords.h" /* generated; each one is between two newlines */
 
 enum { PASSES = 2, MEMORY_BYTES = 19 * 1024 * 1024, COMPOSED_MAX = 16 * PASSWORD_CODE_POINTS_MAX };
 
@@ -50,17 +51,9 @@ bool password_matches(const char *hash, struct slice password)
 
 /* ---- common passwords ---- */
 
-static const char common_words[] =
-    "password passw0rd p@ssword p@ssw0rd pa$$word pass passwort passord motdepasse contrasena "
-    "senha secret welcome letmein changeme default login admin administrator root user guest test "
-    "testing temp qwerty qwertz azerty qwe asdf abc abcd iloveyou love hello sunshine princess "
-    "football baseball basketball soccer superman batman starwars pokemon dragon monkey shadow "
-    "master michael jennifer jordan charlie trustno whatever freedom computer internet spring "
-    "summer autumn winter company chat slack livetea";
-static const char common_runs[] =
-    "01234567890123 09876543210 abcdefghijklmnopqrstuvwxyz qwertyuiop qwertzuiop azertyuiop "
-    "asdfghjkl zxcvbnm 1q2w3e4r5t6y q1w2e3r4t5y6 1qaz2wsx3edc zaq12wsx qazwsxedc 1234qwer "
-    "1234abcd a1b2c3d4 11223344 12344321 123qweasd qweasdzxc";
+/* The list leaves out some runs of keys. */
+static const char common_runs[] = "01234567890123 09876543210 abcdefghijklmnopqrstuvwxyz "
+                                  "qwertyuiop qwertzuiop azertyuiop asdfghjkl poiuytrewq";
 
 /* Does it repeat its first four bytes, or fewer? */
 static bool is_repetition(struct slice text)
@@ -77,13 +70,17 @@ bool password_is_common(struct slice password)
         text_code_points(password) > PASSWORD_CODE_POINTS_MAX || !text_valid(password))
         return false;
     LOCAL_BUF(folded, 4 * COMPOSED_MAX);
+    buf_add_char(&folded, '\n');
     text_fold_bare(&folded, password);
-    if (folded.len == 0) return true;
-    struct slice word = buf_slice(&folded);
+    buf_add_char(&folded, '\n');
+    struct slice word = slice_make(folded.at + 1, folded.len - 2);
+    if (word.len == 0) return true;
     bool is_common = is_repetition(word) ||
                      memmem(common_runs, sizeof common_runs - 1, word.at, word.len) != NULL;
-    for (; !is_common && word.len > 0 && folded.len - word.len <= SUFFIX_MAX; word.len--) {
-        is_common = slice_has_word(slice_from(common_words), word);
+    for (size_t cut = 0; !is_common && word.len > 0 && cut <= SUFFIX_MAX; cut++, word.len--) {
+        folded.at[word.len + 1] = '\n';
+        is_common =
+            memmem(common_passwords, sizeof common_passwords, folded.at, word.len + 2) != NULL;
         if (strchr("0123456789!?.@#$*_-", word.at[word.len - 1]) == NULL) break;
     }
     crypto_forget(folded.at, folded.len);

@@ -119,13 +119,14 @@ test('only the operator adds a successor, and only to a room without active peop
 
 test('pages refuse common passwords, and the API takes them', limit, async () => {
   const guest = new Guest(node), { url } = await operate(cluster, 'POST /api/invitations');
-  for (const word of ['password', '12345678', 'Password1!', 'QWERTYUIOP', 'abababab', 'Summer2024']) {
+  for (const word of ['password', '12345678', 'Password1!', 'QWERTYUIOP', 'abababab', 'Summer2024', 'michelle', 'liverpool', 'Madagaskar', 'Liverpool1892!']) {
     assert.equal((await guest.join(url, 'nora', { new_password: word })).status, 422, word);
     assert.match(guest.error, /too easy to guess/);
   }
   assert.equal((await guest.join(url, 'nora', { new_password: 'summer by the lake' })).path, '/lobby');
   await must(node, 'POST /api/me/password', await signIn(node, 'nora', 'summer by the lake'),
     { password: 'summer by the lake', new_password: 'password' });
+  await new Guest(node).signIn('nora', 'password');
 });
 
 test('changing the password offers to revoke the token', limit, async () => {

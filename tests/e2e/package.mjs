@@ -44,6 +44,7 @@ function buildArchive() {
     fs.copyFileSync(path.join(top, `node_modules/${name}/priv/static/${name}.min.js`), path.join(clients, `${name}.min.js`));
   }
   fs.copyFileSync(path.join(top, 'node_modules/emoji-datasource/emoji.json'), path.join(clients, 'emoji.json'));
+  fs.copyFileSync(path.join(top, 'node_modules/@zxcvbn-ts/language-common/src/passwords.json'), path.join(clients, 'passwords.json'));
   fs.cpSync(path.join(top, 'node_modules/lucide-static/icons'), path.join(clients, 'icons'), { recursive: true });
   // An isolated network proves that nothing is downloaded, but only root can create one. `nice`
   // lets other tests go first.
@@ -163,7 +164,8 @@ describe('the Debian package', () => {
   });
 
   test('needs no npm: setup fetches the clients from the registry that npm is set to, and takes no other files', async t => {
-    const parts = { 'lucide-static': ['LICENSE', 'icons'], 'emoji-datasource': ['LICENSE', 'emoji.json'] };
+    const parts = { 'lucide-static': ['LICENSE', 'icons'], 'emoji-datasource': ['LICENSE', 'emoji.json'],
+      '@zxcvbn-ts/language-common': ['LICENSE.txt', 'src/passwords.json'] };
     const names = ['phoenix', 'phoenix_live_view', ...Object.keys(parts)];
     const needed = name => parts[name]?.map(part => `${name}/${part}`) ?? [name];
     // As in npm's archives, all files are in the folder "package".
@@ -175,7 +177,7 @@ describe('the Debian package', () => {
     const asked = [];
     const registry = http.createServer((request, response) => {
       asked.push(request.url);
-      response.end(archives.get(request.url.split('/')[2]));
+      response.end(archives.get(/^\/npm\/(.*)\/-\//.exec(request.url)[1]));
     });
     await new Promise(resolve => { registry.listen(0, '127.0.0.1', resolve); });
     t.after(() => registry.close());
@@ -190,9 +192,9 @@ describe('the Debian package', () => {
     writeLock();
     const { code, out } = await setup();
     assert.equal(code, 0, out);
-    assert.deepEqual(asked, names.map(name => `/npm/${name}/-/${name}-${entry(name).version}.tgz`));
+    assert.deepEqual(asked, names.map(name => `/npm/${name}/-/${path.basename(name)}-${entry(name).version}.tgz`));
     for (const part of names.flatMap(needed)) run('diff', ['-r', path.join(top, 'node_modules', part), path.join(source, 'node_modules', part)]);
-    for (const name of Object.keys(parts)) assert.deepEqual(fs.readdirSync(path.join(source, 'node_modules', name)).sort(), parts[name]);
+    for (const name of Object.keys(parts)) assert.deepEqual(fs.readdirSync(path.join(source, 'node_modules', name)).sort(), parts[name].map(part => part.split('/')[0]));
 
     entry('phoenix').integrity = entry('phoenix_live_view').integrity;
     writeLock();
