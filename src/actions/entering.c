@@ -273,8 +273,11 @@ static bool plan_relinking(struct task *task, const struct account *account, uin
         return refuse(task,
                       "Open your link again, and enter the code from your authenticator app.");
     if (has_lost_cover(task, account)) return refuse(task, let_in_no_access);
-    task->proof = proof;
-    add_identity(task);
+    task->proof = known == NULL ? proof : known->proof_number;
+    if (known == NULL)
+        add_identity(task);
+    else /* the same identity cannot be linked again, so only the link is used up */
+        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = proof;
     return true;
 }
 

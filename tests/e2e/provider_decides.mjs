@@ -149,9 +149,12 @@ describe('a rule that has covered somebody', { skip }, () => {
     await withPassword(admin, 'admin');
     assert.match((await admin.send(`${team.url}/-/admin?q=gone`)).text, />refused</);
 
-    await one.enters('gone', one.begin(linkIn(await team.accounts('reset', 'gone'))));
-    await one.submit('/-/settings', { do: 'sign-out' });
-    assert.match(await team.accounts('list', '-o', 'table'), /^gone .* yes /m);
+    const link = linkIn(await team.accounts('reset', 'gone'));
+    await one.enters('gone', one.begin(link));
+    assert.equal((await person().send(team.url + link)).status, 410);
+    await one.submit('/-/settings', { do: 'end-session', id: 'current' });
+    await one.isOutside();
+    await until('the refusal is over', async () => /^gone .* yes /m.test(await team.accounts('list', '-o', 'table')));
   });
 
   test('"Sign in again" needs a recent sign-in at the provider', async () => {
