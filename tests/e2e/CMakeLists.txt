@@ -105,6 +105,8 @@ set_property(TEST e2e.rejoin APPEND PROPERTY ENVIRONMENT "LIVETEA_POWER_LOSS=$<T
 livetea_e2e(cluster_page browser)
 livetea_e2e(tutorial browser)
 livetea_e2e(switches browser)
+livetea_e2e(restrictions browser)
+livetea_e2e(session_cookies system)
 livetea_e2e(guest_pages browser)
 livetea_e2e(guest_rooms nodes)
 livetea_e2e(api_examples nodes)
