@@ -68,6 +68,7 @@ paths:
       tags: [Rooms]
       operationId: createRoom
       summary: Create a public or a private room
+      description: Guests get 403 `forbidden`. So do members, if `chat.create_rooms` is `admins`.
       security: &person [{person: []}]
       requestBody:
         required: true
@@ -2401,6 +2402,7 @@ components:
         role: {type: string, enum: [member, admin, guest, bot], description: '`bot` only for a bot''s own account'}
         active: {type: boolean}
         unclaimed: {type: boolean, description: 'Imported, and has never signed in. Absent otherwise'}
+        refused: {type: boolean, description: 'Only in the list: the provider has refused them since their last sign-in'}
         second_factor: {type: boolean, description: Absent without one}
         signs_in_by: {type: string, enum: [password, provider, proxy], description: Absent for a bot}
         created_at: *time
