@@ -50,13 +50,11 @@ export class Forward {
     this.finding = undefined;
     const text = `${this.sender}: ${Lines.text(line)}`;
     this.about = make("div", {}, make("blockquote", { className: "excerpt", dir: "auto" }, text));
-    const isPrivate = new URL(this.link).pathname.startsWith("/~");
-    if (isPrivate) this.warn(PRIVATE);
+    if (new URL(this.link).pathname.startsWith("/~")) this.warn(PRIVATE);
     /** @type {{closed?: string[], with_guests?: string[]}} paths of rooms */
     this.rooms = {};
     this.loading = finder.directory.request("destinations", {}).then(rooms => {
       this.rooms = rooms;
-      if (!isPrivate && rooms.with_guests?.length) this.warn(GUESTS);
     });
     const content = [Chooser.head(this.field), this.about, this.refusal, this.options.list];
     this.dialog = Chooser.open("forward", "Forward", content, event => this.onKey(event));
@@ -66,6 +64,7 @@ export class Forward {
 
   /** Says who will not see the message, and offers to copy its text. @param {string} warning */
   warn(warning) {
+    if (this.field.hasAttribute("aria-describedby")) return;
     const readers = make("p", { id: "forward-readers", role: "status" }, warning);
     this.field.setAttribute("aria-describedby", readers.id);
     this.copy.onchange = () => readers.replaceChildren(this.copy.checked ? COPIED : warning);
@@ -94,6 +93,8 @@ export class Forward {
     const finding = Promise.all([found, this.loading]).then(() => {
       if (finding !== this.finding) return;
       this.finding = undefined;
+      if (this.rooms.with_guests?.length || finder.directory.people.some(one => one.guest))
+        this.warn(GUESTS);
       options.show(this.places(text), true);
       if (!options.chosen)
         this.refusal.textContent = "Nothing with that name was found where you can post.";

@@ -1,4 +1,4 @@
-// What a guest gets of a public room that they are not in, or no longer in. Each case first shows
+// What a guest gets of a public room that they are not in, or no longer in. Each case also shows
 // that the same request finds the room for somebody who may read it.
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
@@ -33,7 +33,7 @@ const shows = (who, path, text) =>
 
 before(async () => {
   service = await PushService.start();
-  cluster = await startTeam({ options: pushArgs(service) });
+  cluster = await startTeam({ options: [...pushArgs(service), '--push-delay', '0s'] });
   [node] = cluster.nodes;
   [kari, gus] = await Promise.all([person('kari', 'admin'), person('gus', 'guest')]);
   await as(kari, 'POST /api/rooms', { name: 'shared', members: ['gus'] });

@@ -168,7 +168,7 @@ test('Forward lists only rooms where one can post, and warns about guests', limi
   await tab.accessible('the dialog');
   for (const key of ['Tab', 'Tab', 'Space', 'Enter']) await page.keyboard.press(key);
   await until('the draft', async () => (await tab.text).includes('> New prices'));
-  await as('Kari', 'DELETE /api/rooms/shop-talk/members/gus');
+  await operate(cluster, 'POST /api/accounts/gus/role', { role: 'member' });
 });
 
 test('a copied text mentions nobody, and keeps its code and addresses', limit, async () => {

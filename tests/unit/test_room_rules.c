@@ -65,8 +65,8 @@ static void a_guest_sees_only_their_own_rooms(void **state)
     struct fixture *fixture = begin(state);
     const struct chat *chat = &fixture->chat;
     const struct principal stale = principal_of(account_of_person(chat, LISA));
-    must_act_in(fixture, "tea", OLA, EVENT_ROOM_CREATED, "");
-    must_act_in(fixture, "tea", OLA, EVENT_ROOM_RENAMED, "chai");
+    team_format = FORMAT_GUESTS;
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_RENAMED, "chai");
     for (int step = 0; step < 3; step++) {
         struct accounts *before = accounts_ref(chat->accounts);
         bool is_inside = step == 1;
@@ -74,8 +74,8 @@ static void a_guest_sees_only_their_own_rooms(void **state)
         if (step == 0)
             must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, LISA, "guest");
         else
-            must_act_in(fixture, "tea", OLA, is_inside ? EVENT_MEMBERS_ADDED : EVENT_MEMBER_REMOVED,
-                        ONLY(LISA));
+            must_act_in(fixture, "tea", KARI,
+                        is_inside ? EVENT_MEMBERS_ADDED : EVENT_MEMBER_REMOVED, ONLY(LISA));
         const struct account *guest = account_of_person(chat, LISA);
         assert_int_equal(has_lost_a_room(before, chat->accounts, &stale), !is_inside);
         assert_int_equal(may_read_room(chat->accounts, &stale, slice_of("tea")), is_inside);
@@ -87,6 +87,7 @@ static void a_guest_sees_only_their_own_rooms(void **state)
         assert_false(may_read(fixture, LISA, "missing"));
         accounts_unref(before);
     }
+    team_format = 3;
 }
 
 static void members_add_and_managers_remove(void **state)
