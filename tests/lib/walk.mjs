@@ -61,11 +61,8 @@ function blanker(sent, values, twin) {
   const patterns = (sent.match(placeholders) ?? [])
     .filter(name => values[name] !== twin[name])
     .flatMap(name => [values[name], twin[name]])
-    .map(value =>
-      typeof value === 'number'
-        ? `\\b${value}\\b`
-        : value.replace('~', '').replace(' ', '(?: |\\+|%20)'),
-    );
+    .flatMap(value => (typeof value === 'number' ? value : value.replace('~', '').split(' ')))
+    .map(value => (typeof value === 'number' ? `\\b${value}\\b` : value));
   return text =>
     patterns.length > 0 ? text.replace(new RegExp(patterns.join('|'), 'g'), 'SENT') : text;
 }
@@ -308,15 +305,12 @@ export class Walk {
       );
       answers.push(answer);
       // A page that was sent elsewhere would ignore the remaining events.
-      if (
-        !answer.text.includes('redirect"') &&
-        view.navigations.length === 0 &&
-        view.socket.ref < BURST
-      )
-        continue;
+      const hasLeft = name === 'view leave' && view.isJoined && !where.startsWith('/-/');
+      const isElsewhere = answer.text.includes('redirect"') || view.navigations.length > 0;
+      if (!hasLeft && !isElsewhere && view.socket.ref < BURST) continue;
       await close();
       answer.text += JSON.stringify(view.navigations);
-      if (name === 'view leave') await this.comeBack?.(who);
+      if (hasLeft) await this.comeBack?.(who);
       view = await joinAt(this.node, who.page, where);
     }
     await close();
@@ -385,7 +379,9 @@ export class Walk {
     const lines = new Set();
     for (const probe of probes)
       for (const { name, kind, detail } of await this.check(probe))
-        lines.add(`${probe.who.login}: ${probe.what} ${kind} (${name}) ${detail}`);
+        lines.add(
+          `${probe.who.login}: ${probe.what} ${kind} (${name}) ${detail.replaceAll('\n', ' ')}`,
+        );
     return [...lines];
   }
 }
