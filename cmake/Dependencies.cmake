@@ -87,7 +87,7 @@ if(NOT ESBUILD)
     message(FATAL_ERROR "Building Live Tea needs esbuild. ${LIVETEA_SETUP}")
 endif()
 
-# The stock browser clients, icons, emoji and common passwords, in the versions of package-lock.json.
+# Browser clients, icons, emoji and common passwords, in the versions of package-lock.json.
 # scripts/setup fetches their npm packages. Without a network, -DLIVETEA_CLIENTS=DIR names a folder
 # with the five packages, or with just these parts of them.
 set(LIVETEA_CLIENTS ${CMAKE_SOURCE_DIR}/node_modules CACHE PATH
