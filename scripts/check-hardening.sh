@@ -44,7 +44,13 @@ x86_64)
     # shellcheck disable=SC2016
     must "does not touch large frames page by page (-fstack-clash-protection)" 'or[lq] +\$0x0,(0x[0-9a-f]+)?\(%rsp' "$code"
     ;;
+aarch64)
+    must "does not sign return addresses (-mbranch-protection)" paciasp "$(objdump -d "$program")"
+    ;;
 esac
+# gcc records its options in the debug information, if the file has any.
+options=$(strings "$program" | grep -E '^GNU C17 (1[2-9]|[2-9][0-9])\.' || true)
+[ -z "$options" ] || must "does not zero local variables" 'trivial-auto-var-init=zero' "$options"
 if grep -qE 'R(UN)?PATH' <<<"$dynamic"; then
     echo "$program: looks for libraries in the build directory" >&2
     wrong=1
