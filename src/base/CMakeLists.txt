@@ -1,15 +1,5 @@
 # What a node says of itself: version, commit, and the libraries it was built with.
-set(LIVETEA_LIBRARIES "")
-foreach(pair "libraft ${RAFT_VERSION}" "libuv ${UV_VERSION}" "lmdb ${LMDB_VERSION}"
-        "jansson ${JANSSON_VERSION}" "msgpack ${MSGPACK_VERSION}" "utf8proc ${UTF8PROC_VERSION}"
-        "libcrypto ${CRYPTO_VERSION}" "inih ${INIH_VERSION}")
-    string(REGEX REPLACE "^([^ ]+) .*" "\\1" name "${pair}")
-    string(REGEX REPLACE "^[^ ]+ " "" number "${pair}")
-    string(LENGTH "${name}" length)
-    math(EXPR blanks "11 - ${length}")
-    string(REPEAT " " ${blanks} blanks)
-    string(APPEND LIVETEA_LIBRARIES "${name}${blanks}${number}\\n")
-endforeach()
+include(LibraryVersions)
 set(version_header ${CMAKE_CURRENT_BINARY_DIR}/version/base/version.h)
 add_custom_target(livetea_version
     COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${CMAKE_SOURCE_DIR} -DOUTPUT=${version_header}

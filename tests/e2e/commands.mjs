@@ -1,9 +1,10 @@
 // The commands of the program, with a running node.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Cluster, freePorts, run } from '../lib/cluster.mjs';
+import { Cluster, freePorts, program, run } from '../lib/cluster.mjs';
 import { deadline } from '../lib/wait.mjs';
 
 let cluster, node; // a node without a rate limit
@@ -39,6 +40,13 @@ describe('the command line', () => {
     const option = await cli(['status', '--nonsense']);
     assert.equal(option.code, 2);
     assert.match(option.err, /nonsense/);
+  });
+
+  test('version lists every library that the program links', async () => {
+    const { out } = await cli(['version']);
+    const linked = [...execFileSync('readelf', ['-d', program], { encoding: 'utf8' }).matchAll(/\[lib(.+?)\.so/g)];
+    const names = linked.map(([, name]) => name.replace(/^msgpack.*/, 'msgpack')).filter(name => !/^(c|m|gcc_s|resolv|\w+san)$/.test(name));
+    for (const name of [...names, 'curl', 'cjose', 'sodium', 'llhttp']) assert.match(out, new RegExp(`^(lib)?${name}(lib)? +\\d[\\d.]+`, 'm'));
   });
 
   test('gen-secret prints a new secret each time', async () => {
