@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/text.h"
 #include "cli/diagnosis.h"
@@ -10,6 +11,7 @@
 #include "setup/watch.h"
 
 #define CADDY_UNIT_FOLDER "/etc/systemd/system/caddy.service.d"
+#define ADMIN_SCRIPT      "/run/livetea-caddy-admin"
 
 enum { POLL_MS = 100, WATCH_MS = 10 * 1000, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 10 * 1000 };
 
@@ -141,12 +143,23 @@ static bool start_caddy(struct setup *setup)
         (void)setup_run("systemctl stop livetea-caddy", NULL); /* it writes the same files */
         await_other_sites(setup);
     }
-    if (caddy_apply(setup, check_all_names_here(setup) ? CADDY_SET_UP : CADDY_RETRY))
+    /* That service may have written the site for new settings, and stopped before its reload. */
+    bool is_current = setup->changes == 0 && check_all_names_here(setup);
+    if (caddy_apply(setup, is_current ? CADDY_SET_UP : CADDY_RETRY))
         return setup_systemctl(setup, "enable --now caddy livetea-caddy") &&
                put_caddy_restart(setup);
     if (setup_run("systemctl is-enabled livetea-caddy", NULL) == 0)
         (void)setup_run("systemctl start livetea-caddy", NULL);
     return false;
+}
+
+static void close_admin_port(const struct setup *setup)
+{
+    if (!setup_step(setup, "close Caddy's administration port, if it is open")) return;
+    LOCAL_BUF(output, SETUP_FILE_MAX);
+    (void)file_replace(ADMIN_SCRIPT, setup_built_in("livetea-caddy-admin")); /* or sh complains */
+    (void)setup_run("sh " ADMIN_SCRIPT, &output);
+    if (output.len > 0) fwrite(output.at, 1, output.len, setup->cli->err);
 }
 
 /* HTTPS works now, but the node may still report that it failed before the certificate came. */
@@ -199,9 +212,11 @@ bool services_start(struct setup *setup, bool is_join)
                    summary.text, setup->config.http.listen);
         return true;
     }
-    if (!setup_step(setup, "wait for a certificate, and open the chat at its public address"))
-        return true;
-    if (!await_certificate(setup)) return false;
+    if (setup_step(setup, "wait for a certificate, and open the chat at its public address") &&
+        !await_certificate(setup))
+        return false;
+    close_admin_port(setup); /* only now, because a restart would interrupt ACME */
+    if (!is_real) return true;
     await_watch(setup);
     if (!await_node(setup, is_join, &summary)) return false;
     bool is_open = check_public_address(setup);

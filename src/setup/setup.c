@@ -135,7 +135,7 @@ const struct cli_command setup_command = {
         "prints the first administrator's link. If `restore` or `import` has filled\n"
         "/var/lib/livetea, it starts that chat instead. With --join, it adds this machine to a\n"
         "chat. Run it again to change the name, or after this machine's address has changed.\n\n"
-        "Setup adds one line to /etc/caddy/Caddyfile. It edits livetea.conf only if it created\n"
+        "Setup adds a few lines to /etc/caddy/Caddyfile. It edits livetea.conf only if it created\n"
         "that file. Without the Debian package, it first installs this program in /usr/local.\n"
         "Exit: 0 done, 1 failed, 2 bad option.",
     COMMAND_OPTIONS(setup_options),

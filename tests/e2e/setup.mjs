@@ -14,6 +14,7 @@ import { deadline, until } from '../lib/wait.mjs';
 const limit = { timeout: deadline(90_000) };
 const chat = 'chat.example.com';
 const drop = ports => `nft 'add table inet wall; add chain inet wall input { type filter hook input priority 0; }; add rule inet wall input iifname eth0 tcp dport { ${ports} } reject'`;
+const readCaddy = 'curl -sf --unix-socket /var/lib/caddy/admin.sock -H "Host;" http://127.0.0.1/config/';
 let deb, names, authority, tea, two;
 
 async function start(number) {
@@ -125,12 +126,26 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.equal((await tea.must('grep -c import /etc/caddy/Caddyfile')).trim(), '1');
   });
 
+  test("only Caddy's user and root can administer Caddy; an operator's options get a warning", limit, async () => {
+    const file = '/etc/caddy/Caddyfile', closed = await tea.must(`cat ${file}`);
+    assert.match(closed, /^\{\n\tadmin unix\/\S+\n\}\n\nhttp:\/\/wiki/);
+    await tea.must(`sed -i 's/admin unix.*/email kari@example.com/' ${file}; cp ${file} own; systemctl restart caddy`);
+    assert.match(await tea.must(`livetea setup ${chat}; cmp own ${file}`), /Warning: .* reconfigure Caddy\.\nPut 'admin unix/);
+
+    await tea.must(`sed -i 1,4d ${file}; ss -ltn | grep :2019`); // as release 0.4.0 left it
+    assert.doesNotMatch(await tea.must(`livetea setup ${chat}; ss -ltn`), /Warning|:2019/);
+    assert.equal(await tea.must(`cat ${file}`), closed);
+    await tea.must(`systemctl reload caddy; ${readCaddy}`);
+    assert.equal((await tea.run(`runuser -u _livetea -- ${readCaddy}`)).code, 7);
+  });
+
   test('browsers are told to use only HTTPS', limit, async () => {
     assert.match(await tea.must(`curl -sI https://${chat}/-/sign-in`), /^strict-transport-security: max-age=31536000\r$/mi);
   });
 
   test('--machine-names serves this machine under its own name, until --one-name', limit, async () => {
     const machine = `tea-1.${chat}`, ready = `curl -sf https://${machine}/readyz`;
+    await tea.must('cp -p /etc/caddy/livetea/site.caddy .');
     await assertFails(`${chat} --machine-names --one-name`, /either --machine-names or/, { code: 2 });
     await tea.must(`openssl req -x509 -newkey rsa -nodes -subj /CN=x -keyout one.key -out one.pem \
       -addext subjectAltName=DNS:${chat}`);
@@ -142,6 +157,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /cannot move/);
     assert.equal(await tea.must(ready), 'ready\n');
     assert.match(await tea.must('cat /etc/livetea/livetea.conf'), /^machine_names = true$/m);
+    // As if setup stopped livetea-caddy between writing the site and reloading Caddy.
+    await tea.must('systemctl stop livetea-caddy; cp -p site.caddy /etc/caddy/livetea');
     await tea.must(`livetea setup ${chat} --one-name`);
     await until('Caddy has closed its former server', async () => (await tea.run(ready)).code !== 0, 20_000, 200);
     assert.doesNotMatch(await tea.must('cat /etc/livetea/livetea.conf'), /machine_names/);
@@ -192,7 +209,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await assertFails(chat, /belonged to a chat, and has no data now.*livetea restore/);
 
     await tea.must("mv data /var/lib/livetea; cp /etc/livetea/livetea.conf own; printf '[http]\\nuser_header = X-Login\\n' >>/etc/livetea/livetea.conf; systemctl start livetea");
-    await until('Caddy knows the header', async () => /x-login/i.test((await tea.must('curl -s localhost:2019/config/'))), 20_000, 200);
+    await until('Caddy knows the header', async () => /x-login/i.test((await tea.must(readCaddy))), 20_000, 200);
     await until('it is back', async () => (await visit('/readyz')).status === 200);
     for (const where of ['/lobby', '/-/sign-in']) await visit(where, { 'x-login': 'mallory' });
     assert.doesNotMatch(await tea.must('livetea accounts list -o json'), /mallory/);
