@@ -26,16 +26,25 @@
 #include "store/trusted_date.h"
 
 #define fail(cli, ...) cli_report(cli, "nightly-backup", CLI_REJECTED, __VA_ARGS__)
+#define RUN_DIR        "/run/livetea-backup" /* exists while the service runs */
 
 enum {
     SKIP_MAX_S = 3600, /* read markers change without an event */
     JITTER_MS = 3000   /* of the timer */
 };
 
+/* What each step leaves for the next one. A confined step writes it, so it has no path or command,
+ * and any bytes are valid. */
+struct progress {
+    uint8_t is_scheduled, is_misconfigured, is_skipped, is_made, may_prune;
+    time_t started;
+    char chat[2 * sizeof(struct digest)]; /* padded with zeros, but not terminated */
+};
+
 struct round {
     const struct cli *cli;
     struct config config;
-    bool is_misconfigured;
+    struct progress progress;
     bool has_jumped; /* the date has, so the weekday's file may be last night's backup */
     bool is_daily;   /* no round has succeeded today, or the last one has failed */
     char file[PATH_MAX], extra[PATH_MAX]; /* this round's backup, and the one for has_jumped */
@@ -68,7 +77,7 @@ static int make_backup(struct round *round)
     }
     argv[argc++] = words[5];
     argv[argc++] = round->in_place;
-    if (round->is_misconfigured) { /* `backup` would not take it from such settings */
+    if (round->progress.is_misconfigured) { /* `backup` would not take it from such settings */
         argv[argc++] = words[6];
         argv[argc++] = round->config.node.secret_file;
     }
@@ -101,19 +110,16 @@ static int run_command(struct round *round)
     const struct cli *cli = round->cli;
     /* With sh, `tar | ssh` would succeed although tar has failed. */
     char shell[] = "bash", options[] = "-ceo", pipefail[] = "pipefail", files[PATH_MAX + 16];
+    char chat[64];
     char *const argv[] = {shell, options, pipefail, round->config.backup.command, NULL};
     pid_t pid;
     int status;
     posix_spawn_file_actions_t actions;
     LOCAL_BUF(list, SIZE_MAX / 2);
     snprintf(files, sizeof files, "BACKUP_FILES=%s", round->in_place);
-    const char *prune =
-        round->is_daily && !round->has_jumped ? "BACKUP_PRUNE=yes" : "BACKUP_PRUNE=no";
-    LOCAL_BUF(chat, 64);
-    buf_add(&chat, slice_of("BACKUP_CHAT="));
-    add_chat(&chat, round->file);
-    buf_add_char(&chat, '\0');
-    const char *const more[] = {files, prune, chat.at, NULL};
+    const char *prune = round->progress.may_prune ? "BACKUP_PRUNE=yes" : "BACKUP_PRUNE=no";
+    snprintf(chat, sizeof chat, "BACKUP_CHAT=%.32s", round->progress.chat);
+    const char *const more[] = {files, prune, chat, NULL};
     char *const *environment = environment_with(&list, cli, more, sizeof more);
     posix_spawn_file_actions_init(&actions);
     int error = posix_spawn_file_actions_addchdir_np(&actions, round->config.backup.dir);
@@ -148,30 +154,43 @@ static bool is_current(const struct round *round)
            memcmp(&old.digest, &history.head.digest, sizeof old.digest) == 0;
 }
 
-/* Returns the failed checks. A round that somebody starts by hand leaves nothing out. */
-static uint32_t back_up(struct round *round, bool is_scheduled)
+/* A round that somebody starts by hand leaves nothing out. */
+static void back_up(struct round *round)
 {
+    struct progress *progress = &round->progress;
     char day[8];
     const char *dir = round->config.backup.dir;
     struct stat last;
     struct tm today;
-    time_t now = clock_wall_ms() / 1000;
+    time_t now = progress->started = clock_wall_ms() / 1000;
     (void)strftime(day, sizeof day, "%a", localtime_r(&now, &today));
     round->has_jumped = trusted_date_load(round->config.node.data_dir, 0).ahead_ms != 0;
     snprintf(round->file, PATH_MAX, "%s/%s.bak", dir, round->has_jumped ? "Extra" : day);
     snprintf(round->extra, PATH_MAX, "%s/Extra.bak", dir);
-    snprintf(round->stamp, PATH_MAX, "%s/.last-round", dir);
-    round->is_daily = !is_scheduled || stat(round->stamp, &last) != 0 ||
+    round->is_daily = !progress->is_scheduled || stat(round->stamp, &last) != 0 ||
                       localtime_r(&last.st_mtime, &(struct tm){0})->tm_yday != today.tm_yday;
-    if (!round->is_daily && llabs(now - last.st_mtime) < SKIP_MAX_S && is_current(round))
-        return (uint32_t)cli_report(round->cli, "nightly-backup", 0, "skipped: nothing is new");
+    progress->may_prune = round->is_daily && !round->has_jumped;
+    progress->is_skipped =
+        !round->is_daily && llabs(now - last.st_mtime) < SKIP_MAX_S && is_current(round);
+    if (progress->is_skipped) return;
     (void)unlink(round->stamp);
-    if (make_backup(round) != 0) return CHECK_BIT(CHECK_BACKUP);
+    progress->is_made = make_backup(round) == 0;
+    LOCAL_BUF(chat, sizeof progress->chat);
+    add_chat(&chat, round->file);
+    if (chat.len > 0) memcpy(progress->chat, chat.at, chat.len);
+}
+
+/* Returns the failed checks. */
+static uint32_t end_round(struct round *round, const struct progress *progress)
+{
+    if (progress->is_skipped)
+        return (uint32_t)cli_report(round->cli, "nightly-backup", 0, "skipped: nothing is new");
+    if (!progress->is_made) return CHECK_BIT(CHECK_BACKUP);
     if (round->config.backup.command[0] != '\0' && copy_away(round) != 0)
         return CHECK_BIT(CHECK_COPY);
     /* A round that passes midnight must count for the day of its start. */
     if (file_replace(round->stamp, slice_of("")) == 0)
-        (void)utime(round->stamp, &(struct utimbuf){now, now});
+        (void)utime(round->stamp, &(struct utimbuf){progress->started, progress->started});
     return 0;
 }
 
@@ -194,8 +213,10 @@ static void load_settings(struct round *round)
         buf_add(&errors, slice_of("backup.files = in_place needs a backup.command\n"));
     else if (is_in_place && realpath(config_files_dir(config, files), round->in_place) == NULL)
         round->in_place[0] = '\0';
-    round->is_misconfigured = errors.len > 0;
-    if (errors.len > 0) fail(round->cli, "%.*s", (int)errors.len - 1, errors.at);
+    snprintf(round->stamp, PATH_MAX, "%s/.last-round", config->backup.dir);
+    if (errors.len == 0 || round->progress.is_misconfigured) return;
+    round->progress.is_misconfigured = true;
+    fail(round->cli, "%.*s", (int)errors.len - 1, errors.at);
 }
 
 /* Creates the folder, and waits for any other round. Returns a descriptor, or -1, reported. */
@@ -209,15 +230,11 @@ static int lock_folder(const struct cli *cli, const char *dir)
     return fd;
 }
 
-static int run_round(const struct args *args, bool is_scheduled)
+static void begin_round(struct round *round, const struct args *args)
 {
-    const struct cli *cli = args->cli;
-    struct round *round = mem_new(sizeof *round);
     const char *data_dir = round->config.node.data_dir;
-    uint32_t failed = 0, last_every_ms;
+    uint32_t failed, last_every_ms;
     uint64_t age_ms;
-    round->cli = cli;
-    load_settings(round);
     /* If this run never ends, the node needs a file that grows old. */
     if (!checks_load(data_dir, CHECK_BACKUP_FILE, &failed, &age_ms))
         (void)checks_save(data_dir, CHECK_BACKUP_FILE, 0);
@@ -225,17 +242,48 @@ static int run_round(const struct args *args, bool is_scheduled)
     /* A start by hand comes before the timer is due. systemd's TRIGGER_UNIT is set for both. */
     if (!args_has(args, "every") &&
         checks_load(data_dir, CHECK_EVERY_FILE, &last_every_ms, &age_ms))
-        is_scheduled = age_ms + JITTER_MS >= last_every_ms;
+        round->progress.is_scheduled = age_ms + JITTER_MS >= last_every_ms;
     (void)checks_save(data_dir, CHECK_EVERY_FILE, every_ms);
-    if (args_has(args, "set-timer") && !round->is_misconfigured)
-        round->is_misconfigured = !schedule_set_timer(cli, every_ms);
+    if (args_has(args, "set-timer") && !round->progress.is_misconfigured)
+        round->progress.is_misconfigured = !schedule_set_timer(round->cli, every_ms);
+    if (!args_has(args, "step")) return;
+    /* The unit's ReadWritePaths name these links. `files` may itself lead to another disk. */
+    char files[PATH_MAX];
+    if (symlink(round->config.backup.dir, RUN_DIR "/dir") != 0 ||
+        (realpath(RUN_DIR "/dir/files", files) != NULL && symlink(files, RUN_DIR "/files") != 0))
+        fail(round->cli, RUN_DIR ": %s", strerror(errno));
+}
 
-    int lock = lock_folder(cli, round->config.backup.dir);
-    failed = lock < 0 ? CHECK_BIT(CHECK_BACKUP) : back_up(round, is_scheduled);
-    if (round->is_misconfigured) failed |= CHECK_BIT(CHECK_BACKUP);
-    int code = failed == 0 ? CLI_DONE : CLI_REJECTED;
-    if (!checks_save(data_dir, CHECK_BACKUP_FILE, failed))
-        code = fail(cli, "the result cannot be saved in %s: %s", data_dir, strerror(errno));
+static bool has_step(const struct args *args, const char *step)
+{
+    return !args_has(args, "step") || strcmp(args_text(args, "step"), step) == 0;
+}
+
+static int run_round(const struct args *args, bool is_scheduled)
+{
+    const struct cli *cli = args->cli;
+    struct round *round = mem_new(sizeof *round);
+    struct progress *progress = &round->progress;
+    const char *data_dir = round->config.node.data_dir;
+    round->cli = cli;
+    progress->is_scheduled = is_scheduled;
+    LOCAL_BUF(saved, sizeof *progress);
+    if (!has_step(args, "begin")) (void)file_load(RUN_DIR "/progress", &saved, NULL);
+    if (saved.len == sizeof *progress) memcpy(progress, saved.at, saved.len);
+    load_settings(round);
+    if (has_step(args, "begin")) begin_round(round, args);
+
+    int lock = lock_folder(cli, round->config.backup.dir), code = CLI_DONE;
+    if (lock >= 0 && has_step(args, "save")) back_up(round);
+    if (lock < 0 || has_step(args, "end")) {
+        uint32_t failed = lock < 0 ? CHECK_BIT(CHECK_BACKUP) : end_round(round, progress);
+        if (progress->is_misconfigured) failed |= CHECK_BIT(CHECK_BACKUP);
+        code = failed == 0 ? CLI_DONE : CLI_REJECTED;
+        if (!checks_save(data_dir, CHECK_BACKUP_FILE, failed))
+            code = fail(cli, "the result cannot be saved in %s: %s", data_dir, strerror(errno));
+    } else if (file_replace(RUN_DIR "/progress", slice_make(progress, sizeof *progress)) != 0) {
+        code = fail(cli, RUN_DIR ": %s", strerror(errno));
+    }
     if (lock >= 0) close(lock);
     mem_free(round);
     return code;
@@ -248,6 +296,10 @@ static int run_nightly(const struct args *args)
 
 static const struct option_spec nightly_options[] = {
     TIME_OPTION_ROW("every", DAY_IN_MS, "Keep running, and back up this often. For containers."),
+    {.name = "step",
+     .argument = "begin|save|end",
+     .type = VALUE_CHOICE,
+     .help = "Run only this step. For the service."},
     {.name = "set-timer", .help = "Make systemd's timer follow backup.every. For the service."}};
 
 const struct cli_command nightly_command = {

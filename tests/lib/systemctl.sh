@@ -26,6 +26,19 @@ run() { # a command line of the unit
     "${words[@]}"
 }
 
+# Runs the command lines in turn, until one without the prefix `-` fails.
+run_all() (
+    runtime=$(said RuntimeDirectory)
+    if [ -n "$runtime" ]; then
+        mkdir -p "/run/$runtime"
+        [ "$(said Type)" != oneshot ] || trap 'rm -rf "/run/${runtime:?}"' EXIT
+    fi
+    mapfile -t lines <<<"$1"
+    for each in "${lines[@]}"; do
+        if [[ $each == -* ]]; then run "${each#-}" || true; else run "${each#+}"; fi
+    done
+)
+
 await_ready='import os, socket, sys
 os.umask(0)
 listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -44,7 +57,7 @@ start() {
     set +a
     case $(said Type) in
     oneshot | forking | '')
-        run "$line"
+        run_all "$line"
         [[ $(said Type) == oneshot && $(said RemainAfterExit) != yes ]] || touch "/run/units/$name"
         return
         ;;
