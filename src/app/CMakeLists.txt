@@ -1,6 +1,16 @@
 livetea_layer(app SOURCES config_commands.c dispatch.c serve.c shared_command.c storage.c
     BELOW site api auth node setup import offline config pages live web cli cluster store chat base)
 
+# The ABI that the node's seccomp filter allows. With 0, the node runs without the filter.
+set(abi 0)
+if(CMAKE_SIZEOF_VOID_P EQUAL 8 AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
+    string(TOUPPER AUDIT_ARCH_${CMAKE_SYSTEM_PROCESSOR} abi)
+endif()
+string(REGEX MATCH "-fsanitize=[a-z,]*(address|thread)" sanitizer
+    "-fsanitize=${LIVETEA_SANITIZE} ${CMAKE_C_FLAGS}")
+set_property(SOURCE config_commands.c PROPERTY COMPILE_DEFINITIONS
+    OWN_ABI=${abi} IS_SANITIZED=$<BOOL:${sanitizer}>)
+
 add_executable(livetea main.c program.c)
 target_link_libraries(livetea PRIVATE livetea_app livetea_compiler)
 

@@ -3,11 +3,15 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <libgen.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "app/serve.h"
@@ -22,17 +26,6 @@
 #include "setup/join.h"
 
 enum { TEXT_MAX = 256 * 1024, FDS_RESERVE = 256 + LINK_HALF_OPEN_MAX };
-
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define IS_SANITIZED 1
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define IS_SANITIZED 1
-#endif
-#endif
-#ifndef IS_SANITIZED
-#define IS_SANITIZED 0
-#endif
 
 const char *version_line(void)
 {
@@ -103,6 +96,32 @@ static void harden(void)
     prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }
 
+#define LOAD(name)                   BPF_STMT(BPF_LD | BPF_ABS, offsetof(struct seccomp_data, name))
+#define RETURN(action)               BPF_STMT(BPF_RET | BPF_K, action)
+#define RETURN_IF(op, value, action) BPF_JUMP(BPF_JMP | (op), value, 0, 1), RETURN(action)
+
+/* Refuses the system calls that exploits use, and all those of other ABIs. Call it before any
+ * thread starts, so that all inherit the filter. Sanitizers need ptrace and a symbolizer. */
+static bool filter_system_calls(void)
+{
+    enum { REFUSE = SECCOMP_RET_ERRNO | EPERM, FIRST_X32_CALL = 0x40000000 };
+    struct sock_filter rules[] = {
+        LOAD(arch),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, OWN_ABI, 1, 0),
+        RETURN(REFUSE),
+        LOAD(nr),
+        RETURN_IF(BPF_JGE, FIRST_X32_CALL, REFUSE),
+        RETURN_IF(BPF_JEQ, SYS_io_uring_setup, REFUSE), /* libuv falls back to epoll and threads */
+        RETURN_IF(BPF_JEQ, SYS_execveat, REFUSE),
+        RETURN_IF(BPF_JEQ, SYS_execve, IS_SANITIZED ? SECCOMP_RET_ALLOW : REFUSE),
+        RETURN_IF(BPF_JEQ, SYS_ptrace, IS_SANITIZED ? SECCOMP_RET_ALLOW : REFUSE),
+        RETURN(SECCOMP_RET_ALLOW)};
+    struct sock_fprog filter = {.len = sizeof rules / sizeof *rules, .filter = rules};
+    /* Not seccomp(2), which valgrind lacks, and older versions of systemd refuse to the node. */
+    return OWN_ABI != 0 && prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 &&
+           prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &filter, 0L, 0L) == 0;
+}
+
 /* Limits connections so that enough file descriptors remain for everything else. */
 static void fit_connections(struct config *config)
 {
@@ -139,7 +158,8 @@ static void log_warnings(struct buf *warnings)
     }
 }
 
-static int start(const struct cli *cli, struct config *config, struct buf *warnings)
+static int start(const struct cli *cli, struct config *config, struct buf *warnings,
+                 bool is_filtered)
 {
     reserves_keep_own(config);
     welcome_keep_spare(config);
@@ -156,6 +176,8 @@ static int start(const struct cli *cli, struct config *config, struct buf *warni
         return is_full ? CLI_REJECTED : CLI_USAGE;
     }
     log_warnings(warnings);
+    if (!is_filtered) log_warn("system calls are not filtered", "reason=\"no seccomp here\"");
+    if (geteuid() == 0) log_warn("running as root", "advice=\"use an ordinary user\"");
     fit_connections(config);
     size_pool(config);
     return serve(config);
@@ -180,10 +202,11 @@ static int run_serve(const struct args *args)
     struct config *config = mem_new(sizeof *config);
     LOCAL_BUF(warnings, TEXT_MAX);
     harden();
+    bool is_filtered = filter_system_calls();
     int code = load(args, config, &warnings);
     if (code == CLI_DONE && config->cluster.join_token[0] != '\0')
         code = use_join_token(args, config, &warnings);
-    if (code == CLI_DONE) code = start(args->cli, config, &warnings);
+    if (code == CLI_DONE) code = start(args->cli, config, &warnings, is_filtered);
     mem_free(config);
     return code;
 }

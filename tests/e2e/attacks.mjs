@@ -503,6 +503,7 @@ describe('secrets and rights', () => {
     try {
       await until('it is ready', () => tea.isReady(), 20_000).catch(error => { throw new Error(`${error.message}\n${said}`); });
       assert.match(fs.readFileSync(`/proc/${child.pid}/status`, 'utf8'), /^CapEff:\t0000000000000000$/m);
+      assert.doesNotMatch(said, /running as root/);
       // S-50: the memory of a process that cannot be dumped belongs to root, so other processes of
       // the same user cannot read it.
       if (!slow) assert.equal(fs.statSync(`/proc/${child.pid}/mem`).uid, 0, 'others may look into it');
@@ -511,6 +512,15 @@ describe('secrets and rights', () => {
       child.kill('SIGTERM');
       assert.equal(await within('end', ended, 20_000), 0, said);
     }
+  });
+
+  test('S-52 every thread has a system call filter, and root gets a warning', () => {
+    const filters = task => Number(/^Seccomp_filters:\t(\d+)/m.exec(fs.readFileSync(`/proc/${task}/status`, 'utf8'))[1]);
+    const threads = fs.readdirSync(`/proc/${node.pid}/task`);
+    const unfiltered = threads.filter(id => filters(`${node.pid}/task/${id}`) !== filters('self') + 1);
+    assert.deepEqual(unfiltered, []);
+    assert.doesNotMatch(node.log(), /not filtered/);
+    assert.equal(node.log().split('running as root').length - 1, process.getuid() === 0 ? 1 : 0);
   });
 
   test('S-53 the systemd unit restricts the node', () => {
@@ -528,5 +538,13 @@ describe('secrets and rights', () => {
     const exposure = /exposure level for .*: ([0-9.]+)/.exec(said.stdout);
     assert.ok(exposure, `systemd-analyze says no exposure level: ${said.stdout}${said.stderr}`);
     assert.ok(Number(exposure[1]) <= 2.0, `exposure ${exposure[1]}`);
+  });
+
+  test('S-53 systemd rates the units for Caddy and the backup at most 4', { skip: hasAnalyze ? false : 'systemd-analyze is not there' }, () => {
+    for (const name of ['caddy', 'backup']) {
+      const unit = path.join(top, `deploy/livetea-${name}.service`);
+      const said = spawnSync('systemd-analyze', ['security', '--offline=true', '--threshold=40', unit], { encoding: 'utf8' });
+      assert.equal(said.status, 0, said.stdout.slice(-100) + said.stderr);
+    }
   });
 });

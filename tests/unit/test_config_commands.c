@@ -1,5 +1,9 @@
 /* check-config must reject what serve rejects. Both get the same options, serve in a child
  * process. */
+#include <dlfcn.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,8 +11,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -127,12 +134,90 @@ static bool warns_of_few_connections(const char *setting)
     return strstr(text, "fewer connections") != NULL;
 }
 
+static bool is_under_valgrind(void)
+{
+    const char *preload = getenv("LD_PRELOAD");
+    return preload != NULL && strstr(preload, "valgrind") != NULL;
+}
+
 static void only_a_changed_limit_of_connections_causes_a_warning(void **state)
 {
     (void)state;
+    if (is_under_valgrind()) skip(); /* it refuses to lower the limit */
     assert_false(warns_of_few_connections(NULL));
     assert_true(warns_of_few_connections("--http-max-connections=5000"));
     assert_false(warns_of_few_connections("--http-max-connections=100"));
+}
+
+static bool is_sanitized(void)
+{
+    return dlsym(RTLD_DEFAULT, "__asan_init") != NULL || dlsym(RTLD_DEFAULT, "__tsan_init") != NULL;
+}
+
+static bool is_refused(long result)
+{
+    return result == -1 && errno == EPERM;
+}
+
+/* Returns a bit for each call that gets through. Without the filter, they fail in other ways. */
+static int try_system_calls(void)
+{
+    char name[] = "missing", *const argv[] = {name, NULL};
+    uint64_t parameters[16] = {0};
+    int wrong = 0;
+    if (!is_refused(syscall(SYS_io_uring_setup, 0L, parameters))) wrong |= 1;
+    if (!is_refused(syscall(SYS_execveat, -1L, name, argv, argv + 1, 0L))) wrong |= 2;
+    if (is_refused(execv("/missing", argv)) == is_sanitized()) wrong |= 4;
+    if (is_refused(ptrace(PTRACE_CONT, getpid(), NULL, NULL)) == is_sanitized()) wrong |= 8;
+    if (!is_refused(syscall(0x40000000 | SYS_getpid))) wrong |= 16; /* x32 */
+    return wrong;
+}
+
+static void serve_refuses_the_system_calls_of_exploits(void **state)
+{
+    int status;
+    (void)state;
+    if (is_under_valgrind()) skip(); /* it answers them itself */
+    pid_t pid = fork();
+    if (pid == 0) {
+        (void)run(&serve_command, "--log-file", open_dir, freopen("/dev/null", "w", stderr));
+        _exit(try_system_calls());
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_true(WIFEXITED(status));
+    assert_int_equal(WEXITSTATUS(status), 0);
+}
+
+/* Makes prctl fail as it does on a kernel without seccomp. */
+static bool hide_seccomp(void)
+{
+    struct sock_filter rules[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_prctl, 0, 1), BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EINVAL),
+        BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
+    struct sock_fprog filter = {.len = sizeof rules / sizeof *rules, .filter = rules};
+    return prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 &&
+           prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &filter, 0L, 0L) == 0;
+}
+
+static void without_seccomp_serve_warns_once_and_goes_on(void **state)
+{
+    char text[4096] = "";
+    int status;
+    (void)state;
+    FILE *said = tmpfile();
+    assert_non_null(said);
+    pid_t pid = fork();
+    if (pid == 0) {
+        if (!hide_seccomp() || dup2(fileno(said), STDERR_FILENO) < 0) _exit(0);
+        _exit(run(&serve_command, "--node-data-dir", open_dir, stderr));
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_true(WIFEXITED(status) && WEXITSTATUS(status) == 3); /* it got as far as its data */
+    assert_true(pread(fileno(said), text, sizeof text - 1, 0) > 0);
+    fclose(said);
+    const char *warning = strstr(text, "not filtered");
+    assert_true(warning != NULL && strstr(warning + 1, "not filtered") == NULL);
 }
 
 int main(void)
@@ -141,6 +226,8 @@ int main(void)
         cmocka_unit_test(a_path_that_serve_would_create_is_accepted_and_not_created),
         cmocka_unit_test(a_path_that_serve_cannot_use_is_an_error),
         cmocka_unit_test(only_a_changed_limit_of_connections_causes_a_warning),
+        cmocka_unit_test(serve_refuses_the_system_calls_of_exploits),
+        cmocka_unit_test(without_seccomp_serve_warns_once_and_goes_on),
     };
     return cmocka_run_group_tests(tests, make_paths, remove_paths);
 }
