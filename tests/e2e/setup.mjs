@@ -156,6 +156,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     names.set(machine, ['10.0.0.11']);
     assert.doesNotMatch(await tea.must(`livetea setup ${chat}`), /cannot move/);
     assert.equal(await tea.must(ready), 'ready\n');
+    assert.match(await tea.must(`curl -sI https://${machine}/readyz`), /^strict-transport-security: max-age=31536000\r$/mi);
     assert.match(await tea.must('cat /etc/livetea/livetea.conf'), /^machine_names = true$/m);
     // As if setup stopped livetea-caddy between writing the site and reloading Caddy.
     await tea.must('systemctl stop livetea-caddy; cp -p site.caddy /etc/caddy/livetea');
