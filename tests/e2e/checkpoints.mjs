@@ -159,6 +159,22 @@ test('/api/audit waits while the projections are late, until the node stops', li
   assert.equal(answer.status, 503);
 });
 
+test('the Web API reads a new message while the projections are late', limit, async t => {
+  const cluster = await startTeam({ env: { TEA_TEST_PROJECT_UP_TO: '1' } }), [node] = cluster.nodes;
+  t.after(() => cluster.down());
+  const { token } = await operate(cluster, 'POST /api/bots', { name: 'robot', read: true });
+  await must(node, 'POST /api/rooms/quiet/messages', token, { text: 'Nobody has this room open' });
+  const call = (method, more) => must(node, `POST /api/${method}`, token, { channel: 'quiet', ...more });
+  // A report also tells the web threads of new events, so one round may pass by chance.
+  for (let round = 0; round < 3; round++) {
+    const { ts } = await call('chat.postMessage', { text: 'tea' });
+    await call('reactions.add', { timestamp: ts, name: 'tea' });
+    assert.equal((await call('reactions.remove', { timestamp: ts, name: 'tea' })).error, undefined);
+  }
+  const { ts } = await call('chat.postMessage', { text: 'tea' });
+  assert.equal((await call('conversations.replies', { ts })).messages.length, 1);
+});
+
 test('the first build shows its progress, leaves the chat open, and survives a kill', limit, async t => {
   const cluster = await Cluster.prepare({ nodes: 1, options: ['--search-memory', '0'] }), [node] = cluster.nodes;
   t.after(() => cluster.down());

@@ -83,8 +83,10 @@ static void look(struct lookup *lookup)
     bool is_found = ctx->route == ROUTE_FILE
                         ? rooms_read(thread->rooms, ctx->room, lookup->number, &found)
                         : history_event(thread, &ctx->caller.principal, lookup->number, &found);
-    /* A page shows a message before it is stored, and may have it from another node. */
-    bool may_come = !is_found && lookup->number > stored && ctx->conn != NULL;
+    /* A page shows a message before it is stored, and may have it from another node. And
+     * rooms_read withholds a stored message that is newer than the thread's tables. */
+    bool may_come = !is_found && ctx->conn != NULL &&
+                    (lookup->number > stored || stored > web_thread_known(thread));
     if (may_come && !lookup->has_waited) {
         web_thread_barrier(thread, on_barrier, lookup);
         return;

@@ -284,6 +284,10 @@ void slack_history(struct slack_call *call)
 
 void slack_replies(struct slack_call *call)
 {
-    if (call_find_room(call, "channel", true) && call_find_message(call, "ts", &call->post.parent))
+    struct web_thread *thread = call->ctx->thread;
+    /* rooms_read withholds a first message that is newer than the thread's tables. */
+    if (call_find_room(call, "channel", true) &&
+        call_find_message(call, "ts", &call->post.parent) &&
+        (history_stored(thread) <= web_thread_known(thread) || call_catch_up(call)))
         read_messages(call);
 }

@@ -270,6 +270,8 @@ static void on_msg(void *owner, struct msg *msg)
     case MSG_MARKERS: viewers_take_markers(thread->viewers, (const struct markers_msg *)msg); break;
     case MSG_DURABLE:
         thread->durable = ((const struct durable_msg *)msg)->number;
+        /* As in take_projections, which may come after a barrier's response. */
+        if (thread->durable > thread->accounts_number) thread->accounts_number = thread->durable;
         background_stored(thread->background, thread->durable);
         break;
     case MSG_REPORT: take_report(thread, ((struct report_msg *)msg)->report); break;
