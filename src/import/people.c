@@ -189,6 +189,13 @@ static void set_standing(struct person *person, enum standing standing)
         person->role = standing == STANDING_ADMIN ? ROLE_ADMIN : ROLE_MEMBER;
 }
 
+/* Somebody who has left gets the role too, in case an administrator activates them. */
+static void make_guest(struct person *person)
+{
+    if (person->role != ROLE_BOT) person->role = ROLE_GUEST;
+    if (person->is_active) set_standing(person, STANDING_GUEST);
+}
+
 struct listing {
     struct import *import;
     bool shares_people; /* with a newer export */
@@ -214,8 +221,8 @@ static int on_user(void *owner, const struct json *user)
     person->turn = import->turn;
     take_names(person, user, profile);
     if (json_flag(user, "is_bot") && !person->is_known) person->role = ROLE_BOT;
-    if (is_guest(user)) set_standing(person, STANDING_GUEST); /* one who has left keeps the role */
     set_standing(person, standing_of(user));
+    if (is_guest(user)) make_guest(person);
     text_copy(person->email, sizeof person->email, json_text(profile, "email"));
     person->is_primary_owner = json_flag(user, "is_primary_owner");
     if (json_is_null(json_get(user, "enterprise_user")))
@@ -235,8 +242,7 @@ static void limit_outsiders(struct import *import)
     }
     for (size_t i = 0; i < import->people_count && home[0] != '\0'; i++) {
         struct person *person = import->people[i];
-        if (person->is_active && person->team[0] != '\0' && strcmp(person->team, home) != 0)
-            set_standing(person, STANDING_GUEST);
+        if (person->team[0] != '\0' && strcmp(person->team, home) != 0) make_guest(person);
     }
 }
 

@@ -99,3 +99,12 @@ test('a table of 0.4.0 keeps its meaning, and a new one can choose guests', asyn
   await site.start();
   assert.deepEqual(await accessIn(site), { kari: 'admin yes', ...column(3) });
 });
+
+test('a person of another workspace is a guest even after leaving', async t => {
+  const site = await Site.open(t);
+  const kari = { is_primary_owner: true, team_id: 'THOME' };
+  const gone = { team_id: 'TOTHER', deleted: true };
+  site.import([site.zip(exportOf({ kari, gone }, { acme: [] }))]);
+  await site.start();
+  assert.deepEqual(await accessIn(site), { kari: 'admin yes', gone: 'guest no' });
+});
