@@ -315,8 +315,8 @@ static void plan_direct(struct task *task)
 static const struct room_card *take_room(struct task *task)
 {
     if (!task_take_room(task)) return NULL;
-    const struct account *reader = principal_reader(task->tables.accounts, &task->actor);
-    const struct room_card *card = catalog_find_for(task->tables.catalog, reader, task->room);
+    const struct room_card *card =
+        catalog_find_for(task->tables.catalog, task_reader(task), task->room);
     if (card == NULL) task_reject(task, CHAT_NO_ROOM);
     return card;
 }
@@ -401,9 +401,8 @@ static void plan_add_successor(struct task *task)
         task_fail(task, 403, "forbidden", NULL, "This needs the cluster's secret.");
         return;
     }
-    const struct account *reader = principal_reader(task->tables.accounts, &task->actor);
     for (const struct room_card *card;
-         (card = catalog_next_for(task->tables.catalog, reader, &place)) != NULL;) {
+         (card = catalog_next_for(task->tables.catalog, task_reader(task), &place)) != NULL;) {
         if ((!slice_equal(card->key, typed) && !slice_equal(card->name, typed)) ||
             !room_is_deserted(task->tables.accounts, card))
             continue;

@@ -78,14 +78,12 @@ static enum live_find find(const struct channel *channel, struct slice path,
     /* A change of role closes the socket, so this also ends an open page with its links. */
     const struct page_route *route = target->route;
     const struct principal *caller = &channel->session->principal;
-    bool is_guest = account_is_guest(accounts_find(page_accounts(channel->host), &caller->id));
+    const struct account *reader = principal_reader(page_accounts(channel->host), caller);
     if ((route->form == FORM_ADMIN && !caller->is_admin) ||
-        (route->view == cluster_page.view && is_guest)) {
+        (route->view == cluster_page.view && account_is_guest(reader))) {
         buf_add_char(to, '/');
         return LIVE_ELSEWHERE;
     }
-    const struct account *reader =
-        principal_reader(page_accounts(channel->host), &channel->session->principal);
     const struct room_card *card =
         catalog_find_for(page_catalog(channel->host), reader, route_room(target->route));
     if (card != NULL) route_set_room(target->route, card->key);
