@@ -172,9 +172,8 @@ static uint64_t readable_end(const struct history *history)
 {
     const struct request_context *ctx = history->ctx;
     bool follows = ctx->route == ROUTE_MY_EVENTS || history->query.wait_ms > 0;
-    uint64_t known = web_thread_known(ctx->thread);
     if (!follows || !ctx->caller.has_token) return UINT64_MAX;
-    return known > ctx->thread->durable ? known : ctx->thread->durable;
+    return web_thread_known(ctx->thread);
 }
 
 static void on_history_read(void *owner);
