@@ -16,7 +16,7 @@ import { framesOf, joinAt, tell } from '../lib/walk.mjs';
 
 process.env.LIVETEA_ELECTION_TIMEOUT ??= '4s'; // so that a busy machine causes no election
 
-const ROUNDS = isAll || process.env.LIVETEA_SEED ? 6 : 3; // each has every action, in a random order
+const ROUNDS = isAll || process.env.LIVETEA_SEED ? 6 : 3; // each has all actions, shuffled
 const seeds = process.env.LIVETEA_SEED
   ? [Number(process.env.LIVETEA_SEED)]
   : Array.from({ length: isAll ? 20 : 1 }, (_, i) => i + 1);

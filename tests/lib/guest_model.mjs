@@ -1,7 +1,7 @@
 // Who may see what in a chat with guests. The model never asks a node.
 //
-// Each name, status and message is a unique word, which belongs to a room or a person. So a test can
-// check any response, frame or push without knowing its format.
+// Each name, status and message is a unique word, which belongs to a room or a person. So a test
+// can check any response, frame or push without knowing its format.
 import assert from 'node:assert/strict';
 
 export class GuestModel {
