@@ -164,10 +164,12 @@ describe('a rule that has covered somebody', { skip }, () => {
     await one.enters('recent');
     assert.match((await one.begin()).headers.location, /&max_age=300&/);
     await one.enters('recent');
-    for (const time of [Date.now() / 1000 - 20 * 86_400, undefined, 'now']) {
+    for (const time of [Date.now() / 1000 - 20 * 86_400, 'now']) {
       claims({ groups: ['chat'], auth_time: time });
       assert.match(errorOf(await one.comeBack('recent')), /no recent sign-in/);
     }
+    claims({ groups: ['chat'], auth_time: undefined }); // as from Google and Dex
+    await one.enters('recent');
   });
 
   test('a deactivated person with a password gets no second account, and an erased one may join again', async () => {
