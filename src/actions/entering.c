@@ -298,7 +298,7 @@ static bool plan_returning(struct task *task, const struct account *account)
     if (task->outsider.way == WAY_PROXY && account->proof_number != 0)
         return refuse(task, "Your account has a sign-in of its own. Please use that.");
     bool is_out = has_lost_cover(task, account);
-    bool is_news = account->credentials_count > 0 ||
+    bool is_news = account->credentials_count > 0 || !task->outsider.was_refused ||
                    (task->tables.format >= FORMAT_REFUSALS && account->refusal_number == 0);
     if (is_out && is_news && !task->outsider.person.is_incomplete &&
         task->tables.format >= FORMAT_PROVIDER_DECIDES) {

@@ -19,7 +19,7 @@ const skip = problem || (!fakeTime && 'libfaketime is not installed');
 
 const oldProgram = programOf('0.4.0');
 test(
-  'a person whom release 0.4.0 has refused stays out',
+  'people who were refused on the data format of 0.4.0 stay out',
   { skip: skip || (!oldProgram && noOldRelease) },
   async t => {
     const team = new Team();
@@ -28,11 +28,17 @@ test(
     await team.configure({ allow: 'group:chat' });
     team.provider.faults = { claims: all => ({ ...all, groups: ['chat'] }) };
     for (const login of ['stays', 'left']) await new Visitor(team).enters(login);
+    const away = new Visitor(team);
+    await away.comeBack('away'); // without a token, so the refusal has nothing to end
+    await away.submit('/-/settings', { do: 'end-session', id: 'current' });
     team.provider.faults = {};
     await new Visitor(team).isRefused('left', /no longer gives access/);
     team.node.program = undefined;
+    await team.configure({ allow: 'group:chat' });
+    await away.isRefused('away', /no longer gives access/);
     await team.configure({ allow: 'invited' });
-    await new Visitor(team).isRefused('left', /no longer gives access/);
+    for (const login of ['left', 'away'])
+      await new Visitor(team).isRefused(login, /no longer gives access/);
     await new Visitor(team).enters('stays');
   },
 );
