@@ -9,7 +9,10 @@ string(REPLACE "\"" "" words "${words}")
 list(SUBLIST words 0 1500 stems)
 list(FILTER words INCLUDE REGEX "^........")
 list(SUBLIST words 0 7000 words)
-list(APPEND words ${stems} livetea)
+list(APPEND words ${stems})
+# Obvious choices for an account at work, which the list lacks or ranks too low.
+list(APPEND words livetea slack chat company guest user login root temp default
+    p@ssword pa$$word passord contrasena senha qwertz qwe abc abcd trustno)
 list(REMOVE_DUPLICATES words)
 
 list(JOIN words "\\n" lines)

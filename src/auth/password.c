@@ -53,7 +53,8 @@ bool password_matches(const char *hash, struct slice password)
 
 /* The list leaves out some runs of keys. */
 static const char common_runs[] = "01234567890123 09876543210 abcdefghijklmnopqrstuvwxyz "
-                                  "qwertyuiop qwertzuiop azertyuiop asdfghjkl poiuytrewq";
+                                  "qwertyuiop qwertzuiop azertyuiop asdfghjkl poiuytrewq "
+                                  "1q2w3e4r5t6y q1w2e3r4t5y6 1qaz2wsx3edc qazwsxedc 123qweasdzxc";
 
 /* Does it repeat its first four bytes, or fewer? */
 static bool is_repetition(struct slice text)

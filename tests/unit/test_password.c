@@ -10,6 +10,16 @@
 #include "auth/guesses.h"
 #include "auth/password.h"
 
+static void obvious_passwords_outside_the_packaged_list_are_common(void **state)
+{
+    static const char *const words[] = {"P@ssword1", "Pa$$word",  "Company2024!",
+                                        "Guest1234", "Slack2024", "2w3e4r5t6y"};
+    (void)state;
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (!password_is_common(slice_from(words[i]))) fail_msg("%s is accepted", words[i]);
+    assert_false(password_is_common(slice_of("company by the lake")));
+}
+
 static void a_hash_matches_only_its_password(void **state)
 {
     char hash[PASSWORD_HASH_MAX + 1], again[PASSWORD_HASH_MAX + 1];
@@ -148,6 +158,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(patient_guessing_of_codes_is_reported, setup, teardown),
+        cmocka_unit_test(obvious_passwords_outside_the_packaged_list_are_common),
         cmocka_unit_test(a_hash_matches_only_its_password),
         cmocka_unit_test(the_end_of_the_longest_password_counts),
         GUESS_TEST(an_address_has_ten_tries_at_a_login_and_sixty_in_all),
