@@ -142,6 +142,10 @@ static void change_credential(struct credential *credential, const struct event 
 {
     if (event->kind == EVENT_PUSH_ENDED && credential->subscription == body->number)
         credential->subscription = 0;
+    /* Renewals do not count under a rule, and must not revive the session under a lower one. */
+    if (event->kind == EVENT_SIGN_IN_RULE_SET && event->version >= FORMAT_GUARDED_RULE &&
+        credential->kind == CREDENTIAL_SESSION && credential->way == WAY_PASSWORD)
+        credential->ends_ms = credential->made_ms + SESSION_MS;
     if (credential->number != body->number) return;
     if (event->kind == EVENT_PUSH_SUBSCRIBED) credential->subscription = event->number;
     if (event->kind == EVENT_SESSION_RENEWED) credential->ends_ms = event->at_ms + SESSION_MS;

@@ -216,7 +216,9 @@ struct account_erasures accounts_apply(struct accounts **accounts, const struct 
 bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
                             size_t *place, struct id_list *ids)
 {
-    bool is_for_all = event->kind == EVENT_TIME_SET_BACK;
+    bool is_for_all =
+        event->kind == EVENT_TIME_SET_BACK ||
+        (event->kind == EVENT_SIGN_IN_RULE_SET && event->version >= FORMAT_GUARDED_RULE);
     if (!is_for_all && event->kind != EVENT_ROOM_DELETED) {
         if (*place == 0) account_subjects(ids, event);
         return (*place)++ == 0;

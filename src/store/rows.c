@@ -489,7 +489,8 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
     MDB_dbi table;
     struct accounts *all = NULL;
     int rv = accounts_table_open(txn, MDB_CREATE, &table);
-    bool needs_all = event->kind == EVENT_ROOM_DELETED || event->kind == EVENT_TIME_SET_BACK;
+    bool needs_all = event->kind == EVENT_ROOM_DELETED || event->kind == EVENT_TIME_SET_BACK ||
+                     event->kind == EVENT_SIGN_IN_RULE_SET;
     if (rv == 0 && needs_all && accounts_table_read(txn, &all) != 0) rv = MDB_CORRUPTED;
     for (size_t place = 0; rv == 0 && accounts_next_subjects(all, event, &place, &subjects);) {
         for (size_t i = 0; rv == 0 && i < subjects.count; i++)

@@ -116,6 +116,11 @@ static void a_rule_ends_a_session_30_days_after_its_code(void **state)
     must_act(fixture, KARI, EVENT_SIGN_IN_RULE_SET, OPERATOR, "second-factor");
     assert_int_equal(standing_after(fixture, 5 * DAY_IN_MS - 1), STANDING_VALID);
     assert_int_equal(standing_after(fixture, 5 * DAY_IN_MS), STANDING_ENDED);
+    team_format = FORMAT_GUARDED_RULE;
+    team_ms += 6 * DAY_IN_MS;
+    must_act(fixture, OPERATOR, EVENT_SIGN_IN_RULE_SET, OPERATOR, "any");
+    assert_int_equal(standing_after(fixture, 0), STANDING_ENDED);
+    check_all_copies(fixture);
 }
 
 static void a_providers_session_lapses_until_it_is_renewed_or_refused(void **state)
