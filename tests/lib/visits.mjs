@@ -82,6 +82,13 @@ function firstFrame(bytes) {
 /* Pings and replies to heartbeats come with time, so a slow load would weigh more. */
 const isHeartbeat = frame => (frame[0] & 15) === 9 || frame.includes('"phoenix","phx_reply"');
 
+/* A compressed page or join has 0 to 255 random letters as its file name. They count as 128. */
+function weightOf(bytes) {
+  const header = bytes.indexOf('1f8b080800000000', 'hex'), name = header + 10;
+  const end = header < 0 ? -1 : bytes.indexOf(0, name);
+  return end < 0 ? bytes.length : bytes.length - (end - name) + 128;
+}
+
 /* Passes connections on to the node, and counts all bytes that it sends. */
 async function startMeter(port, node) {
   const { hostname, port: to } = new URL(node.url);
@@ -94,9 +101,9 @@ async function startMeter(port, node) {
         [frames, load] = [bytes.subarray(end), meter.load];
         meter.bytes += end;
       } else if (frames) frames = Buffer.concat([frames, bytes]);
-      else meter.bytes += bytes.length;
+      else meter.bytes += weightOf(bytes);
       for (let frame; frames && (frame = firstFrame(frames)); frames = frames.subarray(frame.length)) {
-        if (load === meter.load && !isHeartbeat(frame)) meter.bytes += frame.length;
+        if (load === meter.load && !isHeartbeat(frame)) meter.bytes += weightOf(frame);
       }
     });
     for (const [one, other] of [[client, server], [server, client]]) one.on('error', () => other.destroy()).pipe(other);
