@@ -139,6 +139,7 @@ void slack_add_user(struct slack_call *call, const char *key, const struct accou
     json_add_text(answer, "real_name", account_name(account));
     json_add_bool(answer, "deleted", !account->is_active);
     json_add_bool(answer, "is_admin", account->role == ROLE_ADMIN);
+    json_add_bool(answer, "is_restricted", account_is_guest(account));
     json_add_bool(answer, "is_bot", account->role == ROLE_BOT);
     buf_add(answer, slice_of(",\"is_app_user\":false,\"updated\":0"));
     json_open(answer, "profile");
