@@ -243,13 +243,14 @@ static void create(struct account *account, const struct event *event,
     set_text(account->login, sizeof account->login, body->text);
 }
 
+/* A guest stays one, because the role limits whom the names in their texts can mean. */
 static void erase(struct account *account, struct account_erasures *erasures)
 {
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
         replace(account, kind, 0, erasures);
     erasures->needs_wipe = true;
     *account = (struct account){.id = account->id,
-                                .role = ROLE_MEMBER,
+                                .role = account_is_guest(account) ? ROLE_GUEST : ROLE_MEMBER,
                                 .is_erased = true,
                                 .created_ms = account->created_ms};
 }

@@ -127,6 +127,18 @@ test('a preview, a description and a status do not expand a hidden login', async
     assert.ok(view.html.includes(text), text);
 });
 
+test('the text of an erased guest does not expand a hidden login', async () => {
+  tokens.gone = await addPerson(cluster, 'gone', { role: 'guest' });
+  await api('park', 'PUT /api/rooms/acme/members/gone');
+  const { number } = await write('gone', `\`left @hilda ${'and so on '.repeat(150)}end\``);
+  await operate(cluster, 'POST /api/accounts/gone/deactivate');
+  await operate(cluster, 'DELETE /api/accounts/gone');
+  await api('gus', 'POST /api/rooms/acme/messages', { text: 'quoted', reply_to: number });
+  const { html } = await browsers.gus.open('/acme');
+  assert.ok(!html.includes('Secret'));
+  assert.ok(html.includes('`left @hilda'));
+});
+
 test('search does not confirm a hidden login or surname', async () => {
   const search = async (who, words) => {
     const { status, value } = await ask(
@@ -142,8 +154,10 @@ test('search does not confirm a hidden login or surname', async () => {
   await assertHidden('klee', 'kmoe', (who, name) => search(who, `tea in:@${name}`));
 });
 
-test("the Web API does not take a guest's token", async () => {
-  assert.equal((await api('robot', 'GET /api/users.info?user=hilda')).ok, true);
+test('the Web API marks guests as restricted, and does not take their tokens', async () => {
+  const info = async login => (await api('robot', `GET /api/users.info?user=${login}`)).user;
+  assert.equal((await info('hilda')).is_restricted, true);
+  assert.equal((await info('park')).is_restricted, false);
   for (const call of [
     'users.info?user=hilda',
     'users.lookupByEmail?email=a@example.org',
@@ -168,7 +182,9 @@ test('a card and presence are shown only while the person is in the room', async
   await open(t, 'klee');
   const member = await open(t, 'park');
   await member.push('person', { login: 'klee' });
-  await until('a member sees the presence', () => /id="card".*\b(Online|Away)\b/s.test(member.html));
+  await until('a member sees the presence', () =>
+    /id="card".*\b(Online|Away)\b/s.test(member.html),
+  );
   const [, mark] = /phx-value-mark="([^"]+)"/.exec(member.html);
   const view = await open(t, 'gus');
   await view.push('person', { login: 'klee' });
