@@ -90,10 +90,10 @@ static const char *check_claims(const struct json *claims, const struct id_token
     if (json_to_double(json_get(claims, "nbf"), 0) - SKEW_S > now_s)
         return "it is not valid yet, or a clock is wrong";
     if (json_to_double(json_get(claims, "iat"), 0) <= 0) return "it has no time of issue (iat)";
-    const struct json *signed_in = json_get(claims, "auth_time"); /* Google and Dex omit it */
-    double age_s = signed_in == NULL ? 0 : now_s - json_to_double(signed_in, 0);
-    if (wanted->must_be_recent && age_s > ID_TOKEN_RECENT_S + SKEW_S)
-        return "it shows no recent sign-in (auth_time)";
+    /* Google and Dex omit this claim, and Glewlwyd may send 0. */
+    double auth_s = json_to_double(json_get(claims, "auth_time"), 0);
+    if (wanted->must_be_recent && auth_s > 0 && now_s - auth_s > ID_TOKEN_RECENT_S + SKEW_S)
+        return "it shows no recent sign-in (auth_time). Sign out at the provider, and try again";
     return subject.len == 0 || subject.len > SUBJECT_MAX ? "it has no valid subject" : NULL;
 }
 

@@ -164,10 +164,8 @@ describe('a rule that has covered somebody', { skip }, () => {
     await one.enters('recent');
     assert.match((await one.begin()).headers.location, /&max_age=300&/);
     await one.enters('recent');
-    for (const time of [Date.now() / 1000 - 20 * 86_400, 'now']) {
-      claims({ groups: ['chat'], auth_time: time });
-      assert.match(errorOf(await one.comeBack('recent')), /no recent sign-in/);
-    }
+    claims({ groups: ['chat'], auth_time: Date.now() / 1000 - 20 * 86_400 });
+    assert.match(errorOf(await one.comeBack('recent')), /no recent sign-in.* Sign out at the provider, and try again\.$/);
     claims({ groups: ['chat'], auth_time: undefined }); // as from Google and Dex
     await one.enters('recent');
   });
@@ -440,6 +438,7 @@ describe('a lapsed session', { skip: needsClock }, () => {
     await team.configure({ allow });
     const nils = new Person(team);
     await nils.enters('nils');
+    await nils.enters('nils'); // "Sign in again"
     await team.configure({ allow, env: shifted('+3d') });
     await nils.isOutside();
     assert.ok(hasForm(await nils.opens('/lobby')));
