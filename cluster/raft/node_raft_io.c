@@ -3,6 +3,7 @@
 #include <stddef.h>
 
 #include "base/log.h"
+#include "base/not_zeroed.h"
 #include "cluster/node_state.h"
 #include "cluster/raft/log_check.h"
 #include "cluster/raft/raft_codec.h"
@@ -65,7 +66,7 @@ static int send_message(struct raft_io *io, struct raft_io_send *request,
                         const struct raft_message *message, raft_io_send_cb on_sent)
 {
     struct node *node = node_of(io);
-    struct slice parts[RAFT_CODEC_PARTS_MAX];
+    NOT_ZEROED struct slice parts[RAFT_CODEC_PARTS_MAX];
     buf_reset(&node->messages.head);
     size_t count = raft_codec_encode(&node->messages.head, parts, message);
     int rv = node->is_silent ? ERR_CLOSED

@@ -5,6 +5,7 @@
 #include "base/checksum.h"
 #include "base/crypto.h"
 #include "base/little_endian.h"
+#include "base/not_zeroed.h"
 #include "chat/packing.h"
 
 enum {
@@ -225,7 +226,7 @@ static const char *batch_open(struct slice bytes, struct slice *packed, uint32_t
 
 int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errmsg *errmsg)
 {
-    struct command commands[BATCH_COMMANDS_MAX]; /* reads all before the first call */
+    NOT_ZEROED struct command commands[BATCH_COMMANDS_MAX]; /* reads all before the first call */
     struct slice packed;
     uint32_t version = 0, count = 0;
     const char *wrong = batch_open(bytes, &packed, &version, &count);

@@ -6,6 +6,7 @@
 #include "base/checksum.h"
 #include "base/crypto.h"
 #include "base/little_endian.h"
+#include "base/not_zeroed.h"
 #include "chat/packing.h"
 #include "chat/ts.h"
 
@@ -114,7 +115,7 @@ struct shared *event_encode(const struct event *event)
     assert(event->at_ms >= 0 && event->at_ms <= AT_MS_MAX);
     assert(event->previous_at_ms >= 0 && event->previous_at_ms <= AT_MS_MAX);
 
-    char bytes[EVENT_BYTES_MAX];
+    NOT_ZEROED char bytes[EVENT_BYTES_MAX];
     struct sink sink = {.at = bytes, .size = sizeof bytes - 4};
     msgpack_packer packer;
     msgpack_packer_init(&packer, &sink, pack_to_sink);

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/not_zeroed.h"
 #include "base/text.h"
 #include "chat/changes.h"
 #include "chat/ts.h"
@@ -65,7 +66,7 @@ static void add_files(struct buf *out, const struct event *event, bool is_whole)
 
 static void add_mentions(struct buf *out, struct slice list, const struct accounts *accounts)
 {
-    const struct account *named[MENTIONED_MAX];
+    NOT_ZEROED const struct account *named[MENTIONED_MAX];
     size_t count = 0;
     for (struct mention one; count < MENTIONED_MAX && mentions_next(&list, &one);) {
         size_t first = 0;

@@ -1,6 +1,7 @@
 #include "chat/room.h"
 
 #include "base/little_endian.h"
+#include "base/not_zeroed.h"
 #include "base/text.h"
 #include "base/wire.h"
 #include "chat/deletions.h"
@@ -173,7 +174,7 @@ static struct slice notes_after(struct buf *out, const struct room_state *state,
 
 bool room_state_follows(const struct shared *value, const struct event *event)
 {
-    struct id_list people;
+    NOT_ZEROED struct id_list people;
     if (event->kind != EVENT_MESSAGE_REMOVED)
         return is_room_change(event) || event->kind == EVENT_MESSAGE_PINNED ||
                makes_note(&people, event);

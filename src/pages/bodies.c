@@ -2,6 +2,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/not_zeroed.h"
 #include "base/text.h"
 #include "pages/additions.h"
 #include "pages/attachments.h"
@@ -71,7 +72,7 @@ static void find_names(struct names *names, const struct bodies *bodies, struct 
 static void add_markup(struct buf *out, const struct event *event, const struct wording *wording,
                        const struct bodies *bodies, size_t max)
 {
-    struct names names;
+    NOT_ZEROED struct names names;
     struct slice text = wording->text;
     bool has_names = names_has_sign(text) || slice_find(text, '#') < text.len ||
                      slice_contains(text, ".slack.com/");

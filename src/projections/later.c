@@ -1,5 +1,6 @@
 #include "projections/later.h"
 
+#include "base/not_zeroed.h"
 #include "chat/changes.h"
 #include "chat/membership.h"
 
@@ -133,7 +134,7 @@ static void drop_own(struct projecting *p, const struct sender_id *id)
 void project_later(struct projecting *p)
 {
     const struct event *event = p->event;
-    struct id_list leavers;
+    NOT_ZEROED struct id_list leavers;
     if (event->kind == EVENT_LATER_SET) set(p);
     if (event->kind == EVENT_LATER_DUE) make_due(p);
     if (event->kind == EVENT_TIME_SET_BACK) set_time_back(p);

@@ -4,6 +4,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/not_zeroed.h"
 #include "base/wire.h"
 #include "chat/changes.h"
 
@@ -179,7 +180,7 @@ static int put_stream(const struct rows *rows, MDB_cursor *streams, const struct
 
 static int put_room(const struct event_store *store, MDB_txn *txn, const struct rows_room *room)
 {
-    char value[ROOM_VALUE_MAX];
+    NOT_ZEROED char value[ROOM_VALUE_MAX];
     size_t len = ROOM_VALUE + (room->state == NULL ? 0 : room->state->len);
     MDB_val key = val_of(room->name.at, room->name.len);
     MDB_val data = val_of(value, len);

@@ -3,6 +3,7 @@
  * A mark that may begin formatting is first added as a part with its own text. When the mark that
  * ends it is found, that part is turned into the beginning. So a mark without a partner stays text.
  */
+#include "base/not_zeroed.h"
 #include "base/text.h"
 #include "chat/markup/parts.h"
 #include "chat/markup/url.h"
@@ -326,7 +327,7 @@ static void read_room(struct scan *s)
 
 void spans_read(struct slice line, const struct names *names, part_taker *take, void *owner)
 {
-    struct part parts[PARTS_MAX];
+    NOT_ZEROED struct part parts[PARTS_MAX];
     struct scan s = {.line = line, .names = names, .parts = parts};
     while (s.at < line.len && s.count + PARTS_SPARE < PARTS_MAX) {
         switch (line.at[s.at]) {
