@@ -162,6 +162,8 @@ static char *explain(const struct misses *misses, bool is_in_thread)
     buf_add(&hint, buf_slice(misses->names));
     markup_add(&hint, " reached nobody.");
     if (misses->has_person) markup_add(&hint, " Use a login, or a name that only one person has.");
+    if (misses->has_person && account_is_guest(misses->writer))
+        markup_add(&hint, " As a guest, you can mention only the members of your rooms.");
     if (misses->has_barred)
         markup_add(&hint, " Only a room's managers can notify all its members.");
     if (misses->has_writer) markup_add(&hint, " That bot only writes, and cannot read.");

@@ -240,7 +240,8 @@ void pages_no_room(struct buf *out, struct slice room)
     if (room_is_private(room)) {
         markup_add(out, chat_rejection_message(CHAT_NO_ROOM));
     } else {
-        markup_add(out, "There is no room with this name. <a href=\"/-/rooms?q=");
+        markup_add(out, "There is no room with this name, or you are not in it. "
+                        "<a href=\"/-/rooms?q=");
         text_escape_url(out, room);
         markup_add(out, "\">Browse rooms</a>");
     }

@@ -25,10 +25,16 @@ struct admin_period {
     bool is_chosen;
 };
 
+struct admin_room {
+    struct slice path, title;
+};
+
 struct admin_row {
     struct slice key, title; /* key: the value that its form posts */
     struct html detail;      /* has no text of users but logins, which need no escaping */
     const char *badge, *role, *other_role, *role_button;
+    struct admin_room *rooms; /* a guest's rooms that the administrator can see */
+    size_t rooms_count, hidden_rooms;
     bool is_active, is_member, may_reset, has_picture;
 };
 
@@ -81,6 +87,25 @@ static bool has_words(const struct account *account, struct slice words, struct 
     return true;
 }
 
+static void fill_rooms(struct form_page *page, struct admin_row *row, const struct account *guest)
+{
+    const struct request_context *ctx = page->ctx;
+    const struct account *reader = principal_reader(ctx->accounts, &ctx->caller.principal);
+    row->rooms = arena_take(&page->arena, guest->memberships_count * sizeof *row->rooms);
+    for (size_t i = 0; i < guest->memberships_count; i++) {
+        const struct room_card *card = catalog_find_id(ctx->catalog, &guest->memberships[i].room);
+        if (card == NULL || card_is_direct(card)) continue;
+        if (reader_sees_room(reader, card->key)) {
+            buf_printf(&page->text, "%.*s/members", (int)card->path.len, card->path.at);
+            struct slice path = form_page_keep(page);
+            card_add_title(&page->text, card, ctx->accounts, &guest->id);
+            row->rooms[row->rooms_count++] = (struct admin_room){path, form_page_keep(page)};
+        } else {
+            row->hidden_rooms++;
+        }
+    }
+}
+
 static struct admin_row person_row(struct form_page *page, const struct account *account)
 {
     static const char *const ways[WAYS] = {"", " through the provider", " through the proxy"};
@@ -107,6 +132,7 @@ static struct admin_row person_row(struct form_page *page, const struct account 
                                 !sender_id_equal(&account->id, &page->ctx->caller.principal.id)};
     if (audit_is_refused(&page->ctx->thread->projections, account)) row.badge = "refused";
     if (!account->is_active) row.badge = "deactivated";
+    if (account_is_guest(account)) fill_rooms(page, &row, account);
     return row;
 }
 
@@ -387,9 +413,12 @@ static bool on_success(struct form_page *page)
     } else if (task->credential.number != 0) {
         task_add_link(&page->text, task);
         page->view.secret = form_page_keep(page);
-        buf_printf(&page->text, "Send this link to %s",
-                   task->credential.kind == CREDENTIAL_INVITATION ? "those whom you invite"
-                                                                  : task->login);
+        if (task->credential.kind != CREDENTIAL_INVITATION)
+            buf_printf(&page->text, "Send this link to %s", task->login);
+        else if (task->credential.role == ROLE_GUEST)
+            buf_add(&page->text, slice_of("Send this link to your guest"));
+        else
+            buf_add(&page->text, slice_of("Send this link to those whom you invite"));
         if (accounts_rule(page->ctx->accounts) == RULE_PROVIDER &&
             !account_has_password(accounts_find(page->ctx->accounts, &task->actor.id)))
             page->view.notice = slice_of("This link pauses when your daily sign-in runs out, until "

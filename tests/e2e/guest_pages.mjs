@@ -1,6 +1,6 @@
 // What a founder and their guest see on pages, from the invitation until the guest leaves.
 import assert from 'node:assert/strict';
-import { after, before } from 'node:test';
+import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { story } from '../lib/story.mjs';
 import { Guest, must, operate, password, startTeam, tokenOf } from '../lib/team.mjs';
@@ -49,6 +49,7 @@ step('both are told the next step', async () => {
   await kari.connected();
   await press(kari, 'Invite a guest');
   await sees(kari, '#invitations .role', 'Guest');
+  await sees(kari, '[for=secret]', 'your guest');
   await gina.page.goto(await kari.page.inputValue('#secret'));
   await sees(gina, '.intro', 'You will be a guest');
   await gina.page.fill('#name', 'Gina');
@@ -121,4 +122,34 @@ step('the guest is offered only what works, and is warned before leaving', async
   await sees(gina, '.ask', 'you cannot come back by yourself');
   await gina.page.locator('.ask').getByRole('button', { name: 'Leave' }).press('Enter');
   await sees(gina, '#no-room');
+});
+
+test("an administrator sees a guest's rooms, but no hidden title", limit, async () => {
+  const [ola] = await Promise.all([tokenOf(cluster, 'Ola'), tokenOf(cluster, 'Hank')]);
+  await setRole('hank', 'guest');
+  for (const [creator, body] of [
+    [ola, { name: 'globex' }],
+    [ola, { name: 'Merger', private: true }],
+    [token, { name: 'R&D', private: true }],
+  ]) {
+    const { room } = await must(node, 'POST /api/rooms', creator, body);
+    await must(node, `PUT /api/rooms/${room}/members/hank`, creator);
+  }
+  await must(node, 'POST /api/direct', ola, { with: ['hank'] });
+  await kari.open(`${node.url}/-/admin`);
+  const links = await kari.page.locator('#people a').allTextContents();
+  assert.deepEqual(links.sort(), ['#globex', 'R&D']);
+  await sees(kari, '[data-login=hank] small', /^Private rooms that you are not in: 1$/);
+  await kari.accessible();
+  await press(kari, '#globex', 'link');
+  await sees(kari, '#members-list [data-login=hank]');
+});
+
+test('a guest learns why a mention or a link may lead nowhere', limit, async () => {
+  await must(node, 'PUT /api/rooms/acme/members/gina', token);
+  await gina.open(`${node.url}/acme`);
+  await gina.say('Hello @ola');
+  await sees(gina, '.offer', 'you can mention only the members of your rooms');
+  const client = await new Guest(node).signIn('gina');
+  assert.match((await client.open('/lobby')).html, /or you are not in it/);
 });

@@ -200,6 +200,7 @@ async function guests(tabs, company) {
   await pictures(tabs, 'guest-thread', `${url}/cafe-rossi/thread/${number}`);
   await pictures(tabs, 'guest-forward', `${url}/launch`, openMenu, click('.sheet :text("Forward")'), shows('#forward-readers'));
   await pictures(tabs, 'guest-members', `${url}/cafe-rossi/members`);
+  await pictures(tabs, 'guest-rooms', `${url}/-/admin`);
   await pictures(own, 'as-guest-room', `${url}/cafe-rossi`, click('#menu-button'));
   await pictures(own, 'as-guest-leaving', `${url}/cafe-rossi`, click('#menu-button'), click('#leave-form button'), shows('.ask'));
   for (const tab of own) await tab.context.close();
@@ -250,7 +251,7 @@ try {
   if (wants('later', 'later-form', 'later-marks', 'later-menu')) await later(tabs, company);
   await ownMenu(tabs, company);
   if (wants('announcement', 'switches', 'groups', 'crowd')) await switches(tabs, company);
-  if (wants('guest-invite', 'guest-waiting', 'guest-room', 'guest-thread', 'guest-forward', 'guest-members', 'as-guest-home', 'as-guest-room', 'as-guest-leaving'))
+  if (wants('guest-invite', 'guest-waiting', 'guest-room', 'guest-thread', 'guest-forward', 'guest-members', 'guest-rooms', 'as-guest-home', 'as-guest-room', 'as-guest-leaving'))
     await guests(tabs, company);
   await alerts(tabs, company);
   await overlays(tabs, `${company.node.url}/launch`);
