@@ -326,7 +326,7 @@ describe('with accounts', () => {
     for (const login of ['early', 'later']) tokens[login] = await addPerson(cluster, login);
     await call('ola', 'POST /api/rooms', { name: 'kitchen', members: ['early', 'later'] });
     const isHighlighted = (tab, number) => tab.page.locator(`#m-${number}`).evaluate(line =>
-      [line.matches('.for-me'), getComputedStyle(line.querySelector('.mention')).color !== getComputedStyle(document.querySelector('.brand svg')).color]);
+      [line.matches('.for-me'), getComputedStyle(line.querySelector('.mention')).color !== getComputedStyle(document.querySelector('.brand'), '::before').backgroundColor]);
     const early = await signIn('early', cluster.nodes[0]);
     await enter(early, 'kitchen');
     const number = await until('her node has reported her', async () => {
