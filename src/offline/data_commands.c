@@ -175,6 +175,7 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
         "lost:\n"
         "removed members are in their private rooms again, deactivated accounts are active, and\n"
         "revoked tokens and old passwords work. Repeat those changes before you let people in.\n"
+        "That includes changed roles, and guests who were removed from a room.\n"
         "Since 0.4.0, each node logs them: %s 'access changed'\n",
         platform_has_service() ? "journalctl -u livetea --grep" : "search its log for");
 }
