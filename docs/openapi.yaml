@@ -1489,7 +1489,7 @@ paths:
                   type: boolean
                   description: |
                     First revoke the caller's unused invitations for administrators. If there are
-                    16 or more, it revokes 16 and answers 200 without a link: repeat the request.
+                    21 or more, it revokes 21 and answers 200 without a link: repeat the request.
       responses:
         '200':
           description: It has only revoked invitations

@@ -357,7 +357,7 @@ describe('a cluster answers as described', () => {
     assert.match(JSON.stringify(closed), /accounts_off/);
     const enable = () =>
       until('accounts are enabled', () => operator('POST /api/accounts/enable', 201), 30_000, 100);
-    for (let links = 0; links < 16; links++) await enable();
+    for (let links = 0; links < 21; links++) await enable(); // more than one request can replace
     await until('the links are revoked', () =>
       operator('POST /api/accounts/enable', 200, { body: { replace: true } }), 30_000, 100);
     const { id } = await enable();

@@ -129,7 +129,7 @@ test('accounts can be enabled twice at once, and "replace" leaves one link', lim
   const cluster = await prepare(t, { env: {}, options: ['--chat-rate', '0'] });
   await cluster.nodes[0].start().ready();
   const post = body => operate(cluster, 'POST /api/accounts/enable', body);
-  await Promise.all(Array.from({ length: 20 }, () => post()));
+  await Promise.all(Array.from({ length: 25 }, () => post()));
   await operate(cluster, 'POST /api/invitations', {});
   assert.deepEqual(await post({ replace: true }), { done: true });
   assert.ok(await works(cluster.nodes[0], (await post({ replace: true })).url));
