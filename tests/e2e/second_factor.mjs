@@ -163,21 +163,21 @@ test('after ten wrong codes, the right one must wait too, from any address', lim
 });
 
 test('guessed codes are in the log, under Sign-ins and in the owner\'s settings', limit, async () => {
-  const { app, guest } = await enrolled('gro'), other = cluster.nodes[1], { wrong } = app;
+  const { app, guest } = await enrolled('unni'), other = cluster.nodes[1], { wrong } = app;
   const reports = async () => (await must(node, 'GET /api/audit?list=sign-ins', boss)).entries
-    .filter(one => one.type === 'codes_guessed' && one.account === 'gro');
-  const { id } = await must(other, 'GET /api/me', (await session('gro', app.next(), other)).value.token);
-  for (let i = 0; i < 9; i++) await session('gro', wrong, other);
+    .filter(one => one.type === 'codes_guessed' && one.account === 'unni');
+  const { id } = await must(other, 'GET /api/me', (await session('unni', app.next(), other)).value.token);
+  for (let i = 0; i < 9; i++) await session('unni', wrong, other);
   assert.deepEqual(await reports(), []);
   assert.doesNotMatch((await guest.open('/-/settings')).html, /too many wrong codes/);
-  for (let i = 0; i < 2; i++) await session('gro', wrong, other);
+  for (let i = 0; i < 2; i++) await session('unni', wrong, other);
   await until('it is reported', async () => (await reports()).length > 0);
   assert.match((await guest.open('/-/settings')).html, /too many wrong codes: <time/);
   const results = () => [...other.log().matchAll(`security event=sign_in result=(\\w+) account=${id} address=127.0.0.1 way=password\\+code`)];
   await until('the log has all attempts', () => results().length === 12);
   assert.deepEqual(results().map(one => one[1]), ['ok', ...Array(10).fill('wrong_code'), 'too_fast']);
-  for (let i = 0; i < 10; i++) await session('gro', wrong);
-  assert.deepEqual((await reports()).map(one => one.text), ['gro or somebody with their password or reset link entered too many wrong codes']);
+  for (let i = 0; i < 10; i++) await session('unni', wrong);
+  assert.deepEqual((await reports()).map(one => one.text), ['unni or somebody with their password or reset link entered too many wrong codes']);
 });
 
 test('a reset link needs the code, unless the operator has removed the factor', limit, async () => {
