@@ -289,11 +289,12 @@ static bool check_introductions(struct task *task, const struct id_list *people)
     if (!account_is_guest(task_reader(task))) return true;
     for (size_t i = 0; i < people->count; i++) {
         const struct account *one = accounts_find(accounts, &people->ids[i]);
-        for (size_t k = 0; k < people->count; k++)
+        for (size_t k = 0; k < people->count; k++) {
             if (!reader_sees_person(one, accounts_find(accounts, &people->ids[k])))
                 return task_fail(task, 403, "forbidden", "members",
                                  "A guest cannot introduce other guests to new people. Ask a "
                                  "member to start this conversation.");
+        }
     }
     return true;
 }

@@ -114,7 +114,8 @@ void person_fill_card(struct person_card *card, const struct live *live, const s
     *card = (struct person_card){.state = NULL};
     struct shown_person *shown = &live->reader->shown[place];
     *shown = (struct shown_person){.state = PERSON_OFFLINE};
-    if (page_account(live) == NULL || !reader_sees_person(page_account(live), person)) return;
+    const struct account *reader = page_account(live);
+    if (person == NULL || reader == NULL || !reader_sees_person(reader, person)) return;
     *shown = (struct shown_person){*id, presence_of(live->host, id)};
     LOCAL_BUF(text, TEXT_MAX);
     person_add_face(&text, live->host, person);

@@ -76,7 +76,8 @@ static void log_attempt(const struct run *run)
     const struct task *task = run->task;
     const struct action *action = task->action;
     const struct account *account = accounts_find(run->thread->accounts, &task->account);
-    struct principal who = account == NULL ? (struct principal){0} : principal_of(account);
+    struct principal who = {.kind = PRINCIPAL_ANONYMOUS};
+    if (account != NULL) who = principal_of(account);
     bool signs_in = action->access == ACTION_ANYBODY && action != &action_check_reset_link;
     const char *result = task->outcome.status == 0 ? "ok" : task->outcome.code;
     const char *way = action == &action_join ? "invitation" : "reset_link";
