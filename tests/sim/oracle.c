@@ -104,7 +104,9 @@ static void take_account(struct oracle *oracle, const struct event *event)
         break;
     case EVENT_ACCOUNT_DEACTIVATED: person->is_active = false; break;
     case EVENT_ACCOUNT_ACTIVATED: person->is_active = person->has_account; break;
-    case EVENT_ACCOUNT_ERASED: *person = (struct oracle_person){.id = person->id}; break;
+    case EVENT_ACCOUNT_ERASED:
+        *person = (struct oracle_person){.id = person->id, .is_guest = person->is_guest};
+        break;
     default: break;
     }
 }
