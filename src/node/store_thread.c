@@ -144,10 +144,11 @@ static void append(struct store_thread *store, struct events_msg *msg)
     if (store->count >= STORE_BATCH_EVENTS_MAX) commit(store);
 }
 
+/* An empty store has nothing to check, and the domain thread may still be binding it. */
 static void on_patrol(uv_timer_t *timer)
 {
     const struct store_thread *store = timer->data;
-    if (!store->is_damaged) event_store_patrol(store->store);
+    if (store->number > 0 && !store->is_damaged) event_store_patrol(store->store);
 }
 
 static void mend(struct store_thread *store, struct mend_msg *msg)
