@@ -10,14 +10,21 @@ import { after, before, test } from 'node:test';
 import { Cluster, differences } from '../lib/cluster.mjs';
 import { PageWriters, median } from '../lib/page_writers.mjs';
 import { isAll } from '../lib/scope.mjs';
-import { deadline, slow, until } from '../lib/wait.mjs';
+import { deadline, pause, slow, until } from '../lib/wait.mjs';
 
 const kills = Number(process.env.LIVETEA_KILLS ?? (isAll ? 10 : 3));
 const rate = Number(process.env.LIVETEA_RATE ?? (slow ? 50 : 200));
 const people = Number(process.env.LIVETEA_PEOPLE ?? (slow ? 60 : 250));
 
 let cluster;
-before(async () => { cluster = await Cluster.start({ nodes: 3 }); }, { timeout: deadline(60_000) });
+before(async () => {
+  cluster = await Cluster.prepare({ nodes: 3 });
+  // For the thread sanitizer: the first node's timers run before it has a cluster.
+  cluster.nodes[0].start();
+  await pause(2000);
+  for (const node of cluster.nodes.slice(1)) node.start();
+  await cluster.ready();
+}, { timeout: deadline(60_000) });
 after(() => cluster?.down(), { timeout: deadline(60_000) });
 
 test(`P1 P3 P4 P10: ${kills} kills of the leader under load lose and repeat no message`, { timeout: deadline(60_000) + kills * deadline(15_000) }, async context => {
