@@ -157,9 +157,11 @@ static void fill_people(struct form_page *page, struct admin_page *view)
 static void fill_waiting_guests(struct form_page *page, struct admin_page *view)
 {
     struct list list = list_people(page->ctx->accounts);
-    for (size_t i = 0, count = 0; i < list.count && count < WAITING_MAX; i++)
-        if (person_awaits_room(list.items[i].account))
-            buf_printf(&page->text, count++ > 0 ? ", @%s" : "@%s", list.items[i].account->login);
+    size_t count = 0;
+    for (size_t i = 0; i < list.count; i++)
+        if (person_awaits_room(list.items[i].account) && ++count <= WAITING_MAX)
+            buf_printf(&page->text, count > 1 ? ", @%s" : "@%s", list.items[i].account->login);
+    if (count > WAITING_MAX) buf_printf(&page->text, " and %zu more", count - WAITING_MAX);
     view->waiting_guests = form_page_keep(page);
     mem_free(list.items);
 }
