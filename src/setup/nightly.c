@@ -33,8 +33,8 @@ enum {
     JITTER_MS = 3000   /* of the timer */
 };
 
-/* What each step leaves for the next one. A confined step writes it, so it has no path or command,
- * and any bytes are valid. */
+/* The state that one step passes to the next. A sandboxed step writes it, so it is not trusted: it
+ * holds no path or command, and any bytes are valid. */
 struct progress {
     uint8_t is_scheduled, is_misconfigured, is_skipped, is_made, may_prune;
     time_t started;

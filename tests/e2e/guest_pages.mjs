@@ -1,4 +1,4 @@
-// What a founder and their guest see on pages, from the invitation until the guest leaves.
+// Tests the pages of a founder and their guest, from the invitation until the guest leaves.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';

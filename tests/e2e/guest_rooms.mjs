@@ -1,4 +1,4 @@
-// What a guest gets of a public room that they are not in, or no longer in. Each case also shows
+// Tests that a public room is hidden from a guest who is not in it. Each case also shows
 // that the same request finds the room for somebody who may read it.
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';

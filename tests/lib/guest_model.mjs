@@ -1,4 +1,4 @@
-// Who may see what in a chat with guests. The model never asks a node.
+// A model of the access rules for guests. It never asks a node.
 //
 // Each name, status and message is a unique word, which belongs to a room or a person. So a test
 // can check any response, frame or push without knowing its format.
