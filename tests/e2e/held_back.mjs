@@ -20,7 +20,7 @@ before(async () => {
   kari = await addPerson(cluster, 'kari');
   guest = await new Guest(node).signIn('kari');
   ({ token: bot } = await operate(cluster, 'POST /api/bots', { name: 'reader', read: true }));
-  for (const name of ['quiet', 'flood', 'unseen']) await must(node, 'POST /api/rooms', kari, { name });
+  for (const name of ['quiet', 'flood', 'unseen', 'long']) await must(node, 'POST /api/rooms', kari, { name });
 }, limit);
 after(() => cluster?.down(), limit);
 
@@ -74,18 +74,29 @@ assert lmdb.mdb_env_create(ctypes.byref(env)) == 0
 assert lmdb.mdb_env_open(env, sys.argv[1].encode(), 0, 0o600) == 0
 assert lmdb.mdb_txn_begin(env, None, 0, ctypes.byref(txn)) == 0
 print("locked", flush=True)
-time.sleep(0.6)
+time.sleep(float(sys.argv[2]))
 lmdb.mdb_txn_abort(txn)
 `;
 
-test('a search waits for it while the disk stalls', limit, async () => {
-  const { number, text } = await heldBack();
-  const writer = spawn('python3', ['-c', stallStore, path.join(node.dataDir, 'history')], { stdio: ['ignore', 'pipe', 'inherit'] });
+async function searchWhileStalled(text, seconds) {
+  const writer = spawn('python3', ['-c', stallStore, path.join(node.dataDir, 'history'), `${seconds}`], { stdio: ['ignore', 'pipe', 'inherit'] });
   const exit = once(writer, 'exit');
   await Promise.race([once(writer.stdout, 'data'), exit]);
   const { results } = await must(node, `GET /api/search?q=${text}`, kari);
   assert.deepEqual(await exit, [0, null]);
-  assert.deepEqual(results.map(one => one.number), [number]);
+  return results.map(one => one.number);
+}
+
+test('a search waits for it while the disk stalls', limit, async () => {
+  const { number, text } = await heldBack();
+  assert.deepEqual(await searchWhileStalled(text, 0.6), [number]);
+});
+
+test('a stall leaves a search its whole time for older messages', limit, async () => {
+  const { number, text } = await write('long');
+  for (let i = 0; i < 40; i++) await must(node, 'POST /api/rooms/long/messages', kari, { text: 'tea '.repeat(999) });
+  await heldBack();
+  assert.deepEqual(await searchWhileStalled(text, 1.5), [number]);
 });
 
 test('a link to it is quoted', limit, async t => {

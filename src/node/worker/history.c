@@ -553,6 +553,7 @@ struct searching {
     struct catalog *catalog;
     struct search search;
     struct finding finding;
+    uint32_t wait_ms; /* counts from the end of the wait for the store */
 };
 
 static bool keep_found(void *owner, const struct event *event, struct slice bytes)
@@ -601,6 +602,7 @@ static void begin_search(void *owner)
 {
     struct searching *searching = owner;
     struct request *request = &searching->request;
+    searching->finding.deadline_ns = clock_ns() + (uint64_t)searching->wait_ms * 1000000;
     if (background_search(request->thread->background, request->asker.client, search_slice,
                           on_slice, searching) == 0)
         return;
@@ -617,15 +619,14 @@ void history_search(struct web_thread *thread, const struct search_query *query,
     request_init(request, thread, asker);
     searching->accounts = accounts_ref(thread->accounts);
     searching->catalog = catalog_ref(thread->catalog);
-    searching->finding =
-        (struct finding){.principal = &request->principal,
-                         .search = &searching->search,
-                         .filter = thread->search_filter,
-                         .before = query->before,
-                         .limit = query->limit,
-                         .deadline_ns = clock_ns() + (uint64_t)query->wait_ms * 1000000,
-                         .on_found = keep_found,
-                         .owner = request};
+    searching->wait_ms = query->wait_ms;
+    searching->finding = (struct finding){.principal = &request->principal,
+                                          .search = &searching->search,
+                                          .filter = thread->search_filter,
+                                          .before = query->before,
+                                          .limit = query->limit,
+                                          .on_found = keep_found,
+                                          .owner = request};
     if (search_parse(&searching->search, query->words, &errmsg) != 0 ||
         search_set_reader(&searching->search, &request->principal.id, searching->accounts,
                           searching->catalog, &errmsg) != 0) {
