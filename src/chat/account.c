@@ -130,19 +130,32 @@ static uint64_t invitation_to_evict(const struct account *account, int64_t now_m
     return count < INVITATIONS_MAX ? 0 : used_up;
 }
 
+static bool awaits_guest(const struct credential *credential)
+{
+    return credential->role == ROLE_GUEST && credential->uses_left > 0;
+}
+
+/* A link whose guest may still come keeps newcomers out, so it goes last. */
+static bool goes_before(const struct credential *one, const struct credential *other)
+{
+    if (awaits_guest(one) != awaits_guest(other)) return awaits_guest(other);
+    return one->ends_ms < other->ends_ms;
+}
+
 /* Returns the number of an expired credential whose place the event needs, or 0. */
 static uint64_t expired_to_evict(const struct account *account, const struct event *event,
                                  enum credential_kind kind)
 {
-    const struct credential *oldest = NULL;
+    const struct credential *first = NULL;
     size_t count = 0, most = kind == CREDENTIAL_SESSION ? SESSIONS_MAX : INVITATIONS_MAX;
     for (size_t i = 0; i < account->credentials_count; i++) {
         const struct credential *credential = &account->credentials[i];
         if (credential->kind != kind) continue;
         count++;
-        if (oldest == NULL || credential->ends_ms < oldest->ends_ms) oldest = credential;
+        if (credential->ends_ms > event->at_ms) continue;
+        if (first == NULL || goes_before(credential, first)) first = credential;
     }
-    return count >= most && oldest != NULL && oldest->ends_ms <= event->at_ms ? oldest->number : 0;
+    return count >= most && first != NULL ? first->number : 0;
 }
 
 static void change_credential(struct credential *credential, const struct event *event,

@@ -56,6 +56,27 @@ static void an_invitation_for_a_guest_makes_one_guest(void **state)
            joining_body("guest", KARI, link));
 }
 
+static void an_unused_link_for_a_guest_outlasts_other_expired_invitations(void **state)
+{
+    struct fixture *fixture = begin(state);
+    uint64_t link = must_act(fixture, KARI, EVENT_GUEST_INVITED, KARI,
+                             invitation_body(fixture, team_ms + DAY_IN_MS, 1, "guest"));
+    for (unsigned i = 0; i < INVITATIONS_MAX + 5; i++) {
+        team_ms += DAY_IN_MS;
+        must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
+                 invitation_body(fixture, team_ms + DAY_IN_MS, 1, "member"));
+    }
+    assert_non_null(account_credential(account_of_person(&fixture->chat, KARI), link));
+
+    /* The limit holds if all expired invitations are such links. */
+    for (unsigned i = 0; i < INVITATIONS_MAX + 5; i++) {
+        team_ms += DAY_IN_MS;
+        must_act(fixture, KARI, EVENT_GUEST_INVITED, KARI,
+                 invitation_body(fixture, team_ms + DAY_IN_MS, 1, "guest"));
+    }
+    assert_int_equal(account_of_person(&fixture->chat, KARI)->credentials_count, INVITATIONS_MAX);
+}
+
 static void only_an_administrator_promotes_a_guest(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -152,6 +173,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         STORE_TEST(only_the_new_kinds_give_the_role_and_they_give_no_other),
         STORE_TEST(an_invitation_for_a_guest_makes_one_guest),
+        STORE_TEST(an_unused_link_for_a_guest_outlasts_other_expired_invitations),
         STORE_TEST(only_an_administrator_promotes_a_guest),
         STORE_TEST(no_bot_operator_or_last_administrator_becomes_a_guest),
         STORE_TEST(a_demotion_ends_invitations),
