@@ -1727,7 +1727,7 @@ paths:
       tags: [Accounts]
       operationId: listInvitations
       summary: The invitations that still work
-      description: Also expired ones for guests, as long as they keep newcomers out (`stops_newcomers`)
+      description: Also `ended` ones for guests, as long as they keep newcomers out (`stops_newcomers`)
       security: *managers
       parameters: [{name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}]
       responses:
@@ -2497,7 +2497,8 @@ components:
         email: *fromSlack
         role: {type: string, enum: [member, admin, guest]}
         uses_left: {type: integer, description: Of an invitation}
-        stops_newcomers: {type: boolean, description: 'Of a new invitation for guests: until it is used or revoked, the proxy or provider admits no newcomer without an invitation'}
+        stops_newcomers: {type: boolean, description: 'Of an invitation for guests: until it is used or revoked, the proxy or provider admits no newcomer without an invitation'}
+        ended: {type: boolean, description: 'A listed invitation no longer works. For example, it has expired or is from before a restore'}
         by: {type: string, description: Who made a listed invitation}
         client: {type: string, description: The browser or program of a listed session}
         current: {type: boolean, description: This request came with the listed session}

@@ -50,6 +50,14 @@ static void add_active(struct buf *out, struct table_item item)
         table_add_value(out, active);
 }
 
+static void add_expiry(struct buf *out, struct table_item item)
+{
+    if (json_get(item.row, "ended") != NULL)
+        buf_add(out, slice_of("ended"));
+    else
+        table_add_value(out, json_get(item.row, "expires_at"));
+}
+
 static const struct table_column people[] = {{"LOGIN", .key = "login"},
                                              {"NAME", .key = "name"},
                                              {"ROLE", .key = "role"},
@@ -61,7 +69,7 @@ static const struct table_column people[] = {{"LOGIN", .key = "login"},
 static const struct table_column invitations[] = {{"ID", .key = "id"},
                                                   {"ROLE", .key = "role"},
                                                   {"USES LEFT", .key = "uses_left"},
-                                                  {"EXPIRES AT", .key = "expires_at"},
+                                                  {"EXPIRES AT", .add = add_expiry},
                                                   {"BY", .key = "by"},
                                                   {0}};
 static const struct table_column entries[] = {{"AT", .key = "at"}, {"TEXT", .key = "text"}, {0}};

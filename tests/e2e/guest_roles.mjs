@@ -233,7 +233,10 @@ describe('the role of a guest', { skip }, () => {
     assert.match(html, /No longer works.*Revoke/s);
     assert.match(html, /new colleagues need an invitation too/);
     const { invitations } = JSON.parse(await team.accounts('invitations'));
-    assert.ok(invitations.some(one => one.id === id));
+    const listed = invitations.find(one => one.id === id);
+    assert.deepEqual([listed.ended, listed.stops_newcomers], [true, true]);
+    const table = await team.accounts('invitations', '-o', 'table');
+    assert.match(table, new RegExp(`^${id} +guest +1 +ended `, 'm'));
     await team.accounts('revoke', String(id));
     await proxied('next-colleague').open('/');
     assert.equal(await roleOf('next-colleague'), 'member');

@@ -217,16 +217,21 @@ void handle_invitations(struct request_context *ctx, const struct http_request *
                      &before))
         return;
     struct list list = list_invitations(ctx);
+    struct directory directory = web_thread_directory(ctx->thread);
     struct buf *body = context_begin_json(ctx);
     size_t i = 0;
     while (before != 0 && i < list.count && list.items[i].invitation->number >= before)
         i++;
     json_open_array(body, "invitations");
     for (size_t end = i + INVITATIONS_PAGE; i < list.count && i < end; i++) {
+        const struct account *maker = list.items[i].account;
+        const struct credential *link = list.items[i].invitation;
         json_open(body, NULL);
-        add_credential(body, ctx->accounts, list.items[i].invitation);
-        json_add_text(body, "by",
-                      list_login(ctx->accounts, &list.items[i].account->id, LANGUAGE_ENGLISH));
+        add_credential(body, ctx->accounts, link);
+        json_add_text(body, "by", list_login(ctx->accounts, &maker->id, LANGUAGE_ENGLISH));
+        if (list_stops_newcomers(ctx, link)) json_add_bool(body, "stops_newcomers", true);
+        if (directory_standing(&directory, maker, link) == STANDING_ENDED)
+            json_add_bool(body, "ended", true);
         buf_add_char(body, '}');
     }
     end_page(ctx, body, i < list.count ? list.items[i - 1].invitation->number : 0);
