@@ -254,17 +254,29 @@ static const struct oracle_step *choose_step(struct doing *doing)
     return step;
 }
 
-static void snooze_or_finish(struct doing *doing)
+static void be_owner_of_item(struct doing *doing)
 {
     const struct oracle_step *step = choose_step(doing);
     for (unsigned person = 0; step != NULL && person < PEOPLE; person++) {
         struct sender_id id = company_id(person);
         if (sender_id_equal(&id, &step->person)) doing->person = person;
     }
+}
+
+static void snooze_or_finish(struct doing *doing)
+{
+    be_owner_of_item(doing);
     if (draw_chance(&doing->company->chance, 30))
         buf_add(doing->text, slice_of("no"));
     else
         add_due(doing);
+}
+
+static void leave_item_behind(struct doing *doing)
+{
+    be_owner_of_item(doing);
+    doing->command.about = 0;
+    add_ids(doing->text, 1u << doing->person);
 }
 
 /* Like leaders with old projections or wrong clocks: twice, too early, or after a snooze. */
@@ -376,6 +388,7 @@ static const struct {
              {10, EVENT_ROOM_CREATED, create},
              {14, EVENT_MEMBERS_ADDED, name_member},
              {10, EVENT_MEMBER_REMOVED, name_member},
+             {6, EVENT_MEMBER_REMOVED, leave_item_behind},
              {8, EVENT_ROOM_MARKED, mark},
              {8, EVENT_ROOM_GROUP_SET, switch_group},
              {6, EVENT_NAME_SET, manage},

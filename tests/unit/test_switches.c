@@ -61,6 +61,18 @@ static void every_node_refuses_the_posts_of_others(void **state)
                          expected);
     }
     must_act_in(fixture, "design", PER, EVENT_MEMBERS_ADDED, ONLY(LISA));
+
+    struct command reply = {.room = slice_of("design"),
+                            .sender_id = id_of_person(PER),
+                            .text = slice_of("hi"),
+                            .thread = must_act_in(fixture, "design", OLA, EVENT_MESSAGE_SENT, "hi"),
+                            .at_ms = team_ms,
+                            .format = team_format};
+    reply.id = id_of(fixture->count + 1);
+    reply.unseen_up_to = fixture->count;
+    assert_int_equal(chat_judge(&fixture->chat, &reply), CHAT_ACCEPTED);
+    reply.is_broadcast = true;
+    assert_int_equal(chat_judge(&fixture->chat, &reply), CHAT_ANNOUNCEMENT_ONLY);
 }
 
 static bool find(struct buf *list, const struct fixture *fixture, struct slice text)
