@@ -18,7 +18,7 @@ import { check, errorNames } from './checker.mjs';
 import { faults, possible, release, strike, usual } from './faults.mjs';
 import { stateOf } from './changes.mjs';
 import { Client, History, Watcher } from './clients.mjs';
-import { printSeed, report } from './report.mjs';
+import { p10Of, printSeed, report } from './report.mjs';
 import { ChaosCluster } from './cluster.mjs';
 import { Pages, pageRooms } from './pages.mjs';
 import { Program } from './programs.mjs';
@@ -232,6 +232,7 @@ async function runSeed(seed, options, isApart) {
       i > 0 && event.at < all[i - 1].at && event.type !== 'time_set_back');
     if (back) problems.push(`number ${back.number} is older than the one before it: ${back.at}`);
     keep ||= problems.length > 0 || result.errors.length > 0;
+    keep ||= options.hasLimits && p10Of([result]).isKept === false;
     if (keep) for (const node of cluster.nodes) node.said = await node.status().catch(error => error.message);
     return { seed, nodes: options.nodes, seconds, ...result, problems, memory, levelMs, pages: pages?.figures };
   } finally {

@@ -51,7 +51,7 @@ function recoveryOf(results) {
 }
 
 /* The results for P10: losing a leader by kill -9 while a majority is left. */
-function p10Of(results) {
+export function p10Of(results) {
   const some = results.flatMap(({ stats }) => stats.recoveries).filter(({ f, leader, majority }) => leader && majority && ['kill_one', 'kill_leader'].includes(f));
   const first = spread(some.map(one => one.first)), client = spread(some.map(one => one.worst));
   const isKept = some.length === 0 ? null : first.p50 <= p10.medianMs && first.max <= p10.worstMs && client.max <= p10.clientMs;
