@@ -362,10 +362,8 @@ static bool may_be_invited_guest(const struct task *task)
     if (task->outsider.person.has_rules) return false;
     for (size_t i = 0; i < accounts_count(task->tables.accounts); i++) {
         const struct account *inviter = accounts_at(task->tables.accounts, i);
-        for (size_t k = 0; k < inviter->credentials_count; k++) {
-            const struct credential *link = &inviter->credentials[k];
-            if (link->role == ROLE_GUEST && link->uses_left > 0) return true;
-        }
+        for (size_t k = 0; k < inviter->credentials_count; k++)
+            if (credential_awaits_guest(&inviter->credentials[k])) return true;
     }
     return false;
 }

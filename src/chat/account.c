@@ -123,23 +123,12 @@ static uint64_t invitation_to_evict(const struct account *account, int64_t now_m
     size_t count = 0;
     for (size_t i = 0; i < account->credentials_count; i++) {
         const struct credential *invitation = &account->credentials[i];
-        if (invitation->kind != CREDENTIAL_INVITATION || invitation->ends_ms <= now_ms) continue;
+        if (invitation->kind != CREDENTIAL_INVITATION || credential_has_lapsed(invitation, now_ms))
+            continue;
         count++;
         if (used_up == 0 && invitation->uses_left == 0) used_up = invitation->number;
     }
     return count < INVITATIONS_MAX ? 0 : used_up;
-}
-
-static bool awaits_guest(const struct credential *credential)
-{
-    return credential->role == ROLE_GUEST && credential->uses_left > 0;
-}
-
-/* A link whose guest may still come keeps newcomers out, so it goes last. */
-static bool goes_before(const struct credential *one, const struct credential *other)
-{
-    if (awaits_guest(one) != awaits_guest(other)) return awaits_guest(other);
-    return one->ends_ms < other->ends_ms;
 }
 
 /* Returns the number of an expired credential whose place the event needs, or 0. */
@@ -152,8 +141,8 @@ static uint64_t expired_to_evict(const struct account *account, const struct eve
         const struct credential *credential = &account->credentials[i];
         if (credential->kind != kind) continue;
         count++;
-        if (credential->ends_ms > event->at_ms) continue;
-        if (first == NULL || goes_before(credential, first)) first = credential;
+        if (!credential_has_lapsed(credential, event->at_ms)) continue;
+        if (first == NULL || credential->ends_ms < first->ends_ms) first = credential;
     }
     return count >= most && first != NULL ? first->number : 0;
 }

@@ -119,6 +119,17 @@ struct credential {
     bool sees_refusals;          /* of a reset link: it was made from FORMAT_REFUSALS on */
 };
 
+static inline bool credential_awaits_guest(const struct credential *credential)
+{
+    return credential->role == ROLE_GUEST && credential->uses_left > 0;
+}
+
+/* Has it lost all effect? An expired link that awaits its guest still keeps newcomers out. */
+static inline bool credential_has_lapsed(const struct credential *credential, int64_t now_ms)
+{
+    return credential->ends_ms <= now_ms && !credential_awaits_guest(credential);
+}
+
 struct app_lease {     /* which of a bot's sockets gets its events: api/apps/lease.h */
     uint64_t previous; /* must be the lease_number that it replaces, so one of two rivals fails */
     uint64_t epoch;    /* stands for the cluster and the token; with others, the lease is void */

@@ -176,7 +176,7 @@ static enum chat_rejection judge_invitation(const struct judging *judging)
     for (size_t i = 0; i < judging->account->credentials_count; i++) {
         const struct credential *credential = &judging->account->credentials[i];
         count += credential->kind == CREDENTIAL_INVITATION && credential->uses_left > 0 &&
-                 credential->ends_ms > judging->command->at_ms;
+                 !credential_has_lapsed(credential, judging->command->at_ms);
     }
     if (!judging->is_own) return CHAT_FORBIDDEN;
     return unless(count < INVITATIONS_MAX, CHAT_INVITATIONS_FULL);

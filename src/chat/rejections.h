@@ -62,7 +62,7 @@
     X(CHAT_LINK_USED, 410, "link_used",                                                            \
       N_("This invitation is used up. Ask an administrator for a new one."))                       \
     X(CHAT_INVITATIONS_FULL, 409, "too_many_invitations",                                          \
-      N_("You have 200 invitations that have not expired. Revoke some first."))                    \
+      N_("You have 200 open invitations. Revoke some first."))                                     \
     X(CHAT_PROOF_REPLACED, 401, "credential_replaced",                                             \
       N_("The password or link that you used is no longer valid."))                                \
     X(CHAT_NO_CREDENTIAL, 404, "no_credential",                                                    \

@@ -68,13 +68,21 @@ static void an_unused_link_for_a_guest_outlasts_other_expired_invitations(void *
     }
     assert_non_null(account_credential(account_of_person(&fixture->chat, KARI), link));
 
-    /* The limit holds if all expired invitations are such links. */
-    for (unsigned i = 0; i < INVITATIONS_MAX + 5; i++) {
+    /* Such links count as open, and a used one makes room before any of them. */
+    uint64_t last = 0;
+    for (unsigned i = 1; i < INVITATIONS_MAX; i++) {
         team_ms += DAY_IN_MS;
-        must_act(fixture, KARI, EVENT_GUEST_INVITED, KARI,
-                 invitation_body(fixture, team_ms + DAY_IN_MS, 1, "guest"));
+        last = must_act(fixture, KARI, EVENT_GUEST_INVITED, KARI,
+                        invitation_body(fixture, team_ms + DAY_IN_MS, 1, "guest"));
     }
-    assert_int_equal(account_of_person(&fixture->chat, KARI)->credentials_count, INVITATIONS_MAX);
+    EXPECT(CHAT_INVITATIONS_FULL, KARI, EVENT_INVITATION_MADE, KARI,
+           invitation_body(fixture, team_ms + DAY_IN_MS, 1, "member"));
+    must_act(fixture, NEWCOMER, EVENT_GUEST_CREATED, NEWCOMER, joining_body("guest", KARI, last));
+    must_act(fixture, KARI, EVENT_INVITATION_MADE, KARI,
+             invitation_body(fixture, team_ms + DAY_IN_MS, 1, "member"));
+    const struct account *kari = account_of_person(&fixture->chat, KARI);
+    assert_non_null(account_credential(kari, link));
+    assert_int_equal(kari->credentials_count, INVITATIONS_MAX);
 }
 
 static void only_an_administrator_promotes_a_guest(void **state)
