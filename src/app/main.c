@@ -4,6 +4,7 @@
 
 #include "app/config_commands.h"
 #include "app/program.h"
+#include "base/mem.h"
 #include "config/reserves.h"
 
 /* A database or a socket must not get the number of a standard stream that was closed (`2>&-`):
@@ -17,13 +18,23 @@ static bool fill_standard_streams(void)
     return true;
 }
 
+/* A node reads its settings again while it runs, and setenv may free the list in `environ`. */
+static char **copy_environment(void)
+{
+    size_t count = 0;
+    while (environ[count] != NULL)
+        count++;
+    return mem_copy(environ, (count + 1) * sizeof *environ);
+}
+
 int main(int argc, char **argv)
 {
     if (!fill_standard_streams()) return CLI_REJECTED;
+    char **environment = copy_environment();
     struct cli cli = {.in = stdin,
                       .out = stdout,
                       .err = stderr,
-                      .environment = environ,
+                      .environment = environment,
                       .is_terminal = isatty(STDOUT_FILENO) == 1,
                       .commands = program_commands,
                       .commands_count = program_commands_count,
@@ -31,5 +42,7 @@ int main(int argc, char **argv)
                       .own_node = cli_own_node,
                       .tokens = cli_tokens_read,
                       .keep_reserves = reserves_keep_local};
-    return cli_run(&cli, argc, argv);
+    int code = cli_run(&cli, argc, argv);
+    mem_free(environment);
+    return code;
 }

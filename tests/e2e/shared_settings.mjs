@@ -9,6 +9,7 @@ import { after, before } from 'node:test';
 import { Cluster, Node, freePorts, run } from '../lib/cluster.mjs';
 import { transfer } from '../lib/files.mjs';
 import { request } from '../lib/http.mjs';
+import { NodeClock } from '../lib/node_clock.mjs';
 import { goOffline } from '../lib/offline.mjs';
 import { CONTACT, PushService } from '../lib/push_service.mjs';
 import { story } from '../lib/story.mjs';
@@ -242,5 +243,14 @@ test('a restored node has them at its first start, but no replaced secret', limi
   await config('unset node.hooks accounts.oidc_issuer accounts.oidc_client_id', '', elsewhere);
   await until('the webhook is gone', async () => /no outgoing/.test((await elsewhere.cli(['webhooks'])).out));
   assert.doesNotMatch((await request(`${node.url}/-/sign-in`)).text, /Teapot/);
+  assert.equal(await node.stop(), 0, node.logTail(40));
+});
+
+// libfaketime sets a variable before main, which moves the list of variables to the heap.
+test('a node loads them after a preloaded library has set a variable', { ...limit, skip: skip || NodeClock.skip }, async () => {
+  const [node] = elsewhere.nodes;
+  node.env = new NodeClock().env;
+  await node.start().ready();
+  assert.match(await titleOf(node), /Kettle/);
   assert.equal(await node.stop(), 0, node.logTail(40));
 });
