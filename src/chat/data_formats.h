@@ -28,7 +28,7 @@ enum {
     FORMAT_HIGHER_LIMITS = 4,    /* of bots, rooms and reactions */
     FORMAT_ERASED_CHOICES = 4,   /* replaced choices about notifications are erased */
 
-    /* not released */
+    /* release 0.5.0 */
     FORMAT_PROPERTIES = 5,       /* a stored account has a list of properties (account_codec.c) */
     FORMAT_KEPT_CREDENTIALS = 5, /* an event's time, which may be wrong, drops no credential */
     FORMAT_REFUSALS = 5,         /* an account records that the provider has refused it */
