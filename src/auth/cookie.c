@@ -3,24 +3,37 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/ascii.h"
 #include "base/crypto.h"
 
 enum { NAME_SIZE = 24 };
 
 static const char plain_name[] = "livetea";
+#define SECOND_NAME_START "livetea-"
 
 static void second_name(char out[NAME_SIZE], struct slice secret)
 {
     uint8_t code[SHA256_SIZE];
     struct slice words = slice_of("livetea cookie name");
     crypto_hmac(code, secret, &words, 1);
-    snprintf(out, NAME_SIZE, "%s-%02x%02x%02x%02x%02x%02x", plain_name, code[0], code[1], code[2],
-             code[3], code[4], code[5]);
+    snprintf(out, NAME_SIZE, SECOND_NAME_START "%02x%02x%02x%02x%02x%02x", code[0], code[1],
+             code[2], code[3], code[4], code[5]);
+}
+
+/* Most requests have neither a copy nor a second name, and need not compute those names. */
+static bool cookies_contain(const struct http_request *request, const char *word)
+{
+    for (size_t i = 0; i < request->headers_count; i++)
+        if (ascii_is(request->headers[i].name, "cookie") &&
+            slice_contains(request->headers[i].value, word))
+            return true;
+    return false;
 }
 
 static struct slice copy_of(const struct http_request *request, const char *name)
 {
     char prefixed[sizeof COOKIE_HOST_PREFIX + NAME_SIZE];
+    if (!cookies_contain(request, COOKIE_HOST_PREFIX)) return slice_of("");
     snprintf(prefixed, sizeof prefixed, COOKIE_HOST_PREFIX "%s", name);
     return http_cookie_get(request, prefixed);
 }
@@ -55,6 +68,7 @@ static bool read_any(struct cookie *cookie, const struct token_keys *keys,
 {
     char name[NAME_SIZE];
     if (read_cookie(cookie, keys, request, plain_name, now_s)) return true;
+    if (!cookies_contain(request, SECOND_NAME_START)) return false;
     for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
         second_name(name, keys->secrets[i]);
         if (!read_cookie(cookie, keys, request, name, now_s)) continue;

@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/not_zeroed.h"
 #include "live/channel.h"
 
 static void reply(struct live *live, const struct live_ref *ref, const char *status,
@@ -257,7 +258,7 @@ static bool send_page(struct live *live)
     buf_add(out, live->is_patch ? slice_of("\"diff\":") : slice_of("\"rendered\":"));
 
     struct render r;
-    struct spans spans;
+    NOT_ZEROED struct spans spans;
     spans.count = 0;
     render_init(&r, mode, RENDER_ALL, out);
     r.language = live->topic->language;

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/not_zeroed.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
 #include "chat/markup/url.h"
@@ -180,7 +181,7 @@ static struct slice nodes_of(struct site *site, bool by_address, const char *loc
 /* Returns the page as it is sent, and adds the header for its encoding. Overwrites site->html. */
 static struct slice encode_page(struct site *site, const struct frame *frame, struct buf *headers)
 {
-    struct spans spans;
+    NOT_ZEROED struct spans spans;
     spans.count = 0;
     buf_reset(&site->page);
     pages_frame(&site->page, frame, &spans);
@@ -633,15 +634,15 @@ static struct visit *visit_new(struct request_context *ctx, const struct http_re
     struct room_access *room = address.room_len == 0 ? NULL : room_access_ref(ctx->room);
     if (room != NULL) route_set_room(&address, room_access_name(room));
     struct sockaddr_storage there, here;
-    struct visit *visit = mem_new(sizeof *visit);
-    *visit = (struct visit){.site = site,
-                            .ctx = ctx,
-                            .status = 200,
-                            .address = address,
-                            .room = room,
-                            .cookie = ctx->caller.cookie,
-                            .own_zone = zone_of(site, request),
-                            .waiter.on_ready = on_visit_ready};
+    struct visit *visit = mem_new(sizeof *visit); /* too large to zero twice with an initializer */
+    visit->site = site;
+    visit->ctx = ctx;
+    visit->status = 200;
+    visit->address = address;
+    visit->room = room;
+    visit->cookie = ctx->caller.cookie;
+    visit->own_zone = zone_of(site, request);
+    visit->waiter.on_ready = on_visit_ready;
     visit->may_compress =
         route_may_compress(&visit->address) && may_compress(site->thread->config, request);
     visit->local_name = origin_local_name(request->host);
