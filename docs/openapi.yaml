@@ -1727,7 +1727,7 @@ paths:
       tags: [Accounts]
       operationId: listInvitations
       summary: The invitations that still work
-      description: Also `ended` ones for guests, as long as they keep newcomers out (`stops_newcomers`)
+      description: Also `ended` ones for guests who have not joined. Those may keep newcomers out (`stops_newcomers`)
       security: *managers
       parameters: [{name: before, in: query, description: '`next` of the last answer', schema: {type: integer}}]
       responses:

@@ -71,7 +71,7 @@ enum {
     FACTOR_SEED_SIZE = 20,
     CODE_STEP_MS = 30 * 1000,
     SESSIONS_MAX = 64,     /* of one account; another one ends the session unused longest */
-    INVITATIONS_MAX = 200, /* of one account, until they expire or are used up */
+    INVITATIONS_MAX = 200, /* of one account, until they lapse or are used up */
     INVITATION_USES_MAX = 10000,
     ACCOUNT_BODY_MAX = 2560 /* bytes in the body of an event about an account */
 };

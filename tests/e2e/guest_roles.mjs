@@ -8,7 +8,7 @@ import { goOffline } from '../lib/offline.mjs';
 import { fromRelease } from '../lib/old_release.mjs';
 import { assertError } from '../lib/http.mjs';
 import { outputOf } from '../lib/requests.mjs';
-import { Guest as Browser, addPerson, ask, must, operate, password } from '../lib/team.mjs';
+import { Guest as Browser, addPerson, ask, enable, must, operate, password } from '../lib/team.mjs';
 import { until } from '../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);
@@ -330,4 +330,20 @@ describe('the role of a guest', { skip }, () => {
     const { members } = await must(one, 'GET /api/rooms/news/members', token);
     assert.equal(members.find(({ login }) => login === 'eve').role, 'member');
   });
+});
+
+test("a guest's expired link counts as open, so a team with passwords sees it too", async t => {
+  const cluster = await Cluster.start({ nodes: 1 });
+  t.after(() => cluster.down());
+  await enable(cluster);
+  const made = { role: 'guest', expires_in: 1 };
+  const { id, url } = await operate(cluster, 'POST /api/invitations', made);
+  const late = new Browser(cluster.nodes[0]);
+  await until('the link expires', async () => (await late.open(url)).status !== 200);
+  const listed = async () =>
+    (await operate(cluster, 'GET /api/invitations')).invitations.find(one => one.id === id);
+  const link = await listed();
+  assert.deepEqual([link?.ended, link?.stops_newcomers], [true, undefined]);
+  await operate(cluster, `DELETE /api/invitations/${id}`);
+  assert.equal(await listed(), undefined);
 });

@@ -126,7 +126,7 @@ struct list list_invitations(const struct request_context *ctx)
             const struct credential *link = &account->credentials[k];
             if (link->uses_left == 0) continue;
             if (directory_standing(&directory, account, link) != STANDING_ENDED ||
-                list_stops_newcomers(ctx, link))
+                credential_awaits_guest(link))
                 add(&list, account, link);
         }
     }

@@ -22,7 +22,7 @@ struct list {
 };
 
 /* People by login, without erased ones. Active bots, oldest first. Invitations that work or
- * stop newcomers, newest first. The items point into the table. */
+ * await a guest, newest first. The items point into the table. */
 struct list list_people(const struct accounts *accounts);
 struct list list_bots(const struct accounts *accounts);
 struct list list_invitations(const struct request_context *ctx);
