@@ -65,6 +65,20 @@ static struct chat_room room_after(const struct event_store *store, MDB_txn *txn
                               .run = next.run > 0 ? next.run - 1 : RUN_MAX - 1};
 }
 
+/* Returns the latest time that the event can have, according to the events after it. */
+static int64_t latest_ms(const struct event_store *store, MDB_txn *txn, uint64_t number,
+                         struct slice set_backs)
+{
+    struct event next;
+    uint64_t at = number + 1;
+    while (at <= store->marks.number && event_get(store, txn, at, &next, NULL) != 0)
+        at++;
+    int64_t ms = at <= store->marks.number ? next.at_ms : store->marks.at_ms;
+    for (struct set_back back; set_backs_pop(&set_backs, &back);)
+        if (back.number > number && back.number <= at) ms = back.from_ms;
+    return ms;
+}
+
 /* Sets the times, the version and the heading. */
 static void place(const struct event_store *store, MDB_txn *txn, struct event *message,
                   const struct changes *changes)
@@ -78,10 +92,13 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
         message->previous_at_ms = is_only_in_thread(&other) ? other.previous_at_ms : other.at_ms;
 
     struct chat_room room = room_after(store, txn, message);
-    bool has_time = !changes->is_only_in_thread && room.last_at_ms >= before.at_ms;
-    message->at_ms = has_time ? room.last_at_ms : before.at_ms;
     struct slice set_backs;
     (void)set_backs_get(store, txn, &set_backs);
+    /* A reply may have left the room's time as it was, also at a date that has been set back. */
+    bool has_time = !changes->is_only_in_thread && room.last_at_ms >= before.at_ms &&
+                    (message->thread == 0 ||
+                     room.last_at_ms <= latest_ms(store, txn, message->number, set_backs));
+    message->at_ms = has_time ? room.last_at_ms : before.at_ms;
     for (struct set_back back; set_backs_pop(&set_backs, &back);)
         if (back.number == message->number + 1) message->at_ms = back.from_ms;
     message->is_broadcast = has_time && message->thread != 0;

@@ -62,7 +62,7 @@ static void act(struct fixture *fixture, struct command command)
     command.sender = slice_of("Maja");
     command.id = id_of(number);
     command.unseen_up_to = number - 1;
-    command.at_ms = 1000 * (int64_t)(1 + number / 2);
+    if (command.at_ms == 0) command.at_ms = 1000 * (int64_t)(1 + number / 2);
     command.salt.is_set = true;
     command.format = DATA_FORMAT_NEWEST;
     if (command.text.len == 0) command.text = slice_of("hello");
@@ -139,6 +139,23 @@ static void neighbours_can_be_unreadable_together(void **state)
     for (uint64_t number = 1; number <= LAST; number++)
         if (sent(fixture, number).kind == EVENT_MESSAGE_SENT) flip(fixture, number, 20);
     assert_int_equal(event_store_salvage(fixture->store, NULL), 0);
+    check_through_restarts(fixture, same_next_ts);
+}
+
+/* The room keeps the wrong date of its last line, and the removal hides that it was no line. */
+static void a_removed_reply_gets_no_time_from_before_a_set_back(void **state)
+{
+    struct fixture *fixture = *state;
+    act(fixture, (struct command){.at_ms = 9000});
+    act(fixture, (struct command){.kind = EVENT_TIME_SET_BACK, .text = slice_of("1500")});
+    act(fixture, (struct command){.thread = 1});
+    remove_message(fixture, 3);
+    act(fixture, (struct command){.thread = 0});
+    append(fixture, 1, 5);
+    flip(fixture, 3, 20);
+    assert_int_equal(mend(fixture, 3, NULL, 0), 0);
+    assert_int_equal(stored(fixture, 3).at_ms, sent(fixture, 3).at_ms);
+    assert_false(stored(fixture, 3).is_broadcast);
     check_through_restarts(fixture, same_next_ts);
 }
 
@@ -219,6 +236,7 @@ int main(void)
         STORE_TEST(a_placeholder_takes_nothing_from_the_bad_bytes),
         STORE_TEST(only_messages_get_placeholders_and_the_history_goes_on),
         STORE_TEST(neighbours_can_be_unreadable_together),
+        STORE_TEST(a_removed_reply_gets_no_time_from_before_a_set_back),
         STORE_TEST(a_copy_must_fit_the_digests),
         STORE_TEST(an_old_copy_brings_back_no_text),
         STORE_TEST(a_removal_waits_for_the_copy_and_then_erases_it),
