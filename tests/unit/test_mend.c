@@ -142,7 +142,7 @@ static void neighbours_can_be_unreadable_together(void **state)
     check_through_restarts(fixture, same_next_ts);
 }
 
-/* The room keeps the wrong date of its last line, and the removal hides that it was no line. */
+/* The room keeps the wrong date, and the removal hides that the reply was only in its thread. */
 static void a_removed_reply_gets_no_time_from_before_a_set_back(void **state)
 {
     struct fixture *fixture = *state;
