@@ -1,5 +1,5 @@
 /* Releases zero every local variable (cmake/Compiler.cmake). NOT_ZEROED exempts a large one on the
- * path of each message. Use it only where a count says which part has been written. */
+ * path of each message or page. Use it only where a count says which part has been written. */
 #pragma once
 
 #if __has_attribute(uninitialized)
