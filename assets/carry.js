@@ -80,6 +80,7 @@ export function revealOrigin() {
  * @param {string} node @param {Record<string, string>} fields */
 export function post(node, fields, path = "/session") {
   const form = make("form", { action: node + path, method: "post" });
+  form.setAttribute("aria-busy", "true"); // holds back the client's redirects: see overrides.js
   for (const [name, value] of Object.entries(fields)) {
     form.append(make("input", { type: "hidden", name, value }));
   }

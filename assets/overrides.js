@@ -45,13 +45,17 @@ function repeatPatches(live) {
   };
 }
 
+const RESPONSE_MS = 10_000; // the longest that a redirect waits for the response to a form
+
 /** The client loads the page again by going to its address. With a fragment, that would only
- * scroll. A posted form of the settings may have ended the session, and its response must not be
- * cancelled. @param {LiveSocket} live */
+ * scroll. A posted form may have ended the session, and going elsewhere would cancel its response.
+ * @param {LiveSocket} live */
 function redirectWithoutFragment(live) {
   const redirect = live.redirect.bind(live);
   live.redirect = (to, ...rest) => {
-    if (!document.querySelector("#form-page [aria-busy]")) redirect(to.split("#")[0], ...rest);
+    const go = () => redirect(to.split("#")[0], ...rest);
+    if (document.querySelector("form[method=post][aria-busy]")) setTimeout(go, RESPONSE_MS);
+    else go();
   };
 }
 

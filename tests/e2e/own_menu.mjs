@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../lib/browser.mjs';
 import { Guest, ask, must, startTeam, tokenOf } from '../lib/team.mjs';
-import { deadline, until } from '../lib/wait.mjs';
+import { deadline, pause, until } from '../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 const CHOOSE = 'PATCH /api/me/notifications';
@@ -146,6 +146,22 @@ test('signing out in a private room leaves nothing of it in the browser', limit,
   assert.doesNotMatch(stored, /merger/i);
   await per.page.goBack();
   await per.page.locator('#login').waitFor();
+  await per.context.close();
+});
+
+test('signing out says so, also if the page loses its session first', limit, async () => {
+  const per = await visit('Per', '/lobby');
+  const isRefused = () => per.received.some(frame => frame[4]?.response?.reason === 'stale');
+  await per.page.route('**/-/settings', async route => {
+    const response = await route.fetch({ maxRedirects: 0 });
+    await until('the page has lost its session', isRefused);
+    await pause(500); // for the client to react
+    await route.fulfill({ response });
+  });
+  await per.page.click('.foot .me');
+  await per.page.getByRole('button', { name: 'Sign out' }).click({ noWaitAfter: true });
+  await per.page.locator('#login').waitFor();
+  assert.equal(await per.page.getByText('You are signed out').count(), 1);
   await per.context.close();
 });
 
