@@ -150,16 +150,6 @@ void check_files_wiped(const struct computer *computer)
     }
 }
 
-bool known_file_is_destroyed(const struct simulation *simulation)
-{
-    for (const struct known_file *file = simulation->files; file != NULL; file = file->next) {
-        bool is_needed = file->number != 0 && !file->is_removed;
-        if (is_needed && file->was_last_wiped && !is_at_a_voter(simulation, file, NULL))
-            return true;
-    }
-    return false;
-}
-
 /* A copy that people have destroyed counts, unless `is_strict`. */
 static bool is_held(struct simulation *simulation, const struct known_file *file, const char *name,
                     bool is_strict)
@@ -284,12 +274,25 @@ static bool is_needed(const struct known_file *file)
     return file->number != 0 && !file->is_removed;
 }
 
+/* Have people destroyed its last copy? */
+static bool has_no_copy(const struct simulation *simulation, const struct known_file *file)
+{
+    return file->was_last_wiped && !is_at_a_voter(simulation, file, NULL);
+}
+
 static void read_all(void *argument)
 {
     struct computer *computer = argument;
+    uint64_t destroyed = 0;
     for (const struct known_file *file = computer->simulation->files; file != NULL;
          file = file->next) {
         if (!is_needed(file)) continue;
+        if (has_no_copy(computer->simulation, file)) {
+            computer->simulation->exceptions[FILE_DESTROYED] = true;
+            if (++destroyed > computer->files_status.lost)
+                complain(computer, "FILE_LOSS_UNTOLD", file);
+            continue;
+        }
         if (!known_file_is_durable(file, computer)) complain(computer, "FILE_LOST", file);
         for (uint64_t i = 0; i < file_pieces(file->info.size); i++) {
             struct reading *reading = mem_new(sizeof *reading);

@@ -5,6 +5,7 @@
  *   FILE_LEFT_BEHIND   a leader allows a change after which no majority of the voters has it
  *   FILE_DIFFERS       a node returns other bytes, or another digest
  *   FILE_LOST          a node says that nobody has it, or at the end a member lacks it
+ *   FILE_LOSS_UNTOLD   people destroyed its last copy, and at the end a member does not report it
  *   FILE_STAYS         at the end a member has a file that was removed or never sent
  */
 #pragma once
@@ -31,8 +32,6 @@ void known_file_path(char out[FILE_PATH_SIZE], const struct known_file *file,
                      const struct computer *computer);
 /* Has the computer synced it, with the right bytes? */
 bool known_file_is_durable(const struct known_file *file, const struct computer *computer);
-/* Have people destroyed the last copy of a file that a message needs? */
-bool known_file_is_destroyed(const struct simulation *simulation);
 
 /* A node has applied the event. */
 void check_files_event(struct simulation *simulation, const struct event *event);

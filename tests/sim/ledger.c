@@ -4,7 +4,6 @@
 
 #include "bad_events.h"
 #include "base/mem.h"
-#include "checker_files.h"
 #include "cluster/node_state.h"
 #include "cluster/raft/guard_internal.h"
 #include "simulation.h"
@@ -445,6 +444,5 @@ enum exception ledger_why_stuck(struct simulation *simulation)
     if (ledger->excuse != NO_EXCEPTION && is_fork_refused(simulation)) return ledger->excuse;
     if (is_only_voter_exposed(simulation)) return OLD_ONLY_VOTER;
     if (is_wait_unanswered(simulation)) return WAIT_UNANSWERED;
-    if (bad_events_lack_a_copy(simulation)) return EVENT_DESTROYED;
-    return known_file_is_destroyed(simulation) ? FILE_DESTROYED : NO_EXCEPTION;
+    return bad_events_lack_a_copy(simulation) ? EVENT_DESTROYED : NO_EXCEPTION;
 }
