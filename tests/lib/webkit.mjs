@@ -91,8 +91,12 @@ export class WebKit {
 
   async call(what, body) {
     const [method, where] = what.split(' ');
-    const response = await fetch(this.base + where,
-      { method, body: body && JSON.stringify(body), signal: AbortSignal.timeout(deadline(60_000)) });
+    const response = await fetch(this.base + where, {
+      method,
+      headers: { 'content-type': 'application/json' },
+      body: body && JSON.stringify(body),
+      signal: AbortSignal.timeout(deadline(60_000)),
+    });
     const { value } = await response.json();
     if (!response.ok) throw new Error(`${what}: ${value.error} ${value.message}\n${this.log.slice(-500)}`);
     return value;
