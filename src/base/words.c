@@ -75,7 +75,7 @@ static enum fit fit_of(const struct language *language, struct slice range)
 {
     if (ascii_is(range, language->tag)) return FIT_EXACT;
     if (language->is_for_tests) return FIT_NONE;
-    if (slice_is(range, "*")) return FIT_ANY;
+    if (ascii_is(range, "*")) return FIT_ANY;
     struct slice tag = slice_from(language->tag);
     struct slice ours = slice_cut(&tag, '-'), theirs = slice_cut(&range, '-');
     if (theirs.len == 0 || ours.len != theirs.len || strncasecmp(ours.at, theirs.at, ours.len) != 0)

@@ -65,6 +65,7 @@ static void write_user(struct leaving *leaving, const struct sender_id *id, stru
 static struct room_card card_of(struct leaving *leaving, struct slice key, struct buf *name)
 {
     const struct chat_room *room = chat_find_room(&leaving->chat, key);
+    assert(room != NULL); /* the aggregate keeps deleted rooms too */
     struct room_card card = {.id = room_id_of(key), .key = chat_room_name(room)};
     card.state = room_state_read(shared_slice_or_empty(room->state));
     card.name = room_state_name(&card.state, key);

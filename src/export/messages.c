@@ -65,6 +65,7 @@ bool leaving_read(void *owner, uint64_t number, struct event *message)
     struct leaving *leaving = owner;
     if (!leaving_load(leaving, number, message)) return false;
     const struct chat_room *room = chat_find_room(&leaving->chat, message->room);
+    assert(room != NULL); /* the aggregate keeps deleted rooms too */
     struct room_state state = room_state_read(shared_slice_or_empty(room->state));
     return !room_state_hides(&state, message);
 }
