@@ -217,10 +217,12 @@ static void correct_join_line(const struct simulation *simulation, struct comput
     computer_stop(computer);
 }
 
-/* An emptied founder at a new address is a stranger to the members, and advises a `join` line. */
+/* An emptied founder that was removed or has a new address is a stranger to the members, and
+ * advises a `join` line. */
 static bool needs_join_line(struct computer *computer)
 {
-    if (!computer->has_moved || computer->joins) return false;
+    bool is_removed = computer->is_dismissed && !computer->is_listed;
+    if (computer->joins || !(computer->has_moved || is_removed)) return false;
     struct cluster_status status;
     return computer_status(computer, &status) &&
            strstr(status.waiting_reason, "start it with cluster.join") != NULL;
