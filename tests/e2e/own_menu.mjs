@@ -165,6 +165,15 @@ test('signing out says so, also if the page loses its session first', limit, asy
   await per.context.close();
 });
 
+test('a page whose session has ended does not wait for ever for that response', limit, async () => {
+  const per = await visit('Per', '/lobby');
+  await per.page.route('**/-/settings', route => route.fetch({ maxRedirects: 0 }));
+  await per.page.click('.foot .me');
+  await per.page.getByRole('button', { name: 'Sign out' }).click({ noWaitAfter: true });
+  await per.page.locator('#login').waitFor({ timeout: deadline(30_000) });
+  await per.context.close();
+});
+
 test('a notice whose script comes late shows no removed text', limit, async () => {
   await kari.open(`${node.url}/-/threads`);
   let release;
