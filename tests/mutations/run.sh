@@ -34,7 +34,7 @@ cmake --preset release -DLIVETEA_TESTS=ON -DLIVETEA_WERROR=OFF >/dev/null
 
 targets() { # test
     case $1 in
-    sim.seeds) echo soak ;;
+    sim.seeds | sim.seed_*) echo soak ;;
     unit.* | sim.soak_* | golden.*) echo "test_${1#unit.}" | sed 's/test_sim.soak_.*/soak/; s/test_golden.*/golden_live/' ;;
     sim.*) echo "test_${1#sim.}" ;;
     fuzz.*) echo "fuzz_${1#fuzz.}" ;;
