@@ -155,6 +155,20 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
     }
 }
 
+static bool is_clone_of(const struct computer *clone, const struct computer *original)
+{
+    return clone->is_clone && clone != original && strcmp(clone->name, original->name) == 0;
+}
+
+bool ledger_is_behind_clone(const struct computer *original)
+{
+    for (unsigned i = 0; i < original->simulation->count; i++) {
+        const struct computer *clone = &original->simulation->computers[i];
+        if (is_clone_of(clone, original) && ledger_held(clone) > ledger_held(original)) return true;
+    }
+    return false;
+}
+
 /* A clone that starts while its original is silent looks like a move. Once the clone has taken
  * part, the original is the older copy, and its address is not the member's any more. */
 static void follow_clone(const struct computer *clone)
@@ -162,7 +176,7 @@ static void follow_clone(const struct computer *clone)
     struct simulation *simulation = clone->simulation;
     for (unsigned i = 0; i < simulation->count; i++) {
         struct computer *original = &simulation->computers[i];
-        if (original == clone || strcmp(original->name, clone->name) != 0) continue;
+        if (!is_clone_of(clone, original)) continue;
         /* If both are at new addresses, either may be refused as the copy. */
         if (original->has_moved) original->is_odd = true;
         if (ledger_held(clone) <= ledger_held(original) &&

@@ -70,6 +70,8 @@ void ledger_lost(struct computer *computer);
 void ledger_put_back(struct computer *computer);
 /* Returns the last committed entry that its disk has. */
 uint64_t ledger_held(const struct computer *computer);
+/* Does the disk of its clone, running or not, have committed entries that it lacks? */
+bool ledger_is_behind_clone(const struct computer *original);
 
 /* Call it before a complaint that a node did not know of this acknowledged event. */
 void ledger_missed(struct simulation *simulation, uint64_t number);

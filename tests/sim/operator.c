@@ -207,13 +207,16 @@ static bool may_help(struct simulation *simulation, const struct computer *compu
     return true;
 }
 
-/* The members that a new node asks may have moved. Each start writes its `join` line anew. */
+/* The members that a new or removed node asks may have moved. Each start writes its `join` line
+ * anew. */
 static void correct_join_line(const struct simulation *simulation, struct computer *computer)
 {
+    const char *asked = computer->joins ? computer->join : computer->dir.rejoin.voters;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *other = &simulation->computers[i];
-        if (other->is_listed && strstr(computer->join, other->address) != NULL) return;
+        if (other->is_listed && strstr(asked, other->address) != NULL) return;
     }
+    computer->joins = true;
     computer_stop(computer);
 }
 
@@ -242,7 +245,7 @@ static void ask_again(struct simulation *simulation, struct computer *computer)
     if (!computer->is_wanted || is_settled || now_ms < computer->ask_ms) return;
     if (!may_help(simulation, computer)) return;
     computer->ask_ms = now_ms + JOIN_MS;
-    if (computer->dir.state == DATA_DIR_JOINING && computer->joins)
+    if (computer->dir.state == DATA_DIR_JOINING && (computer->joins || !computer->is_listed))
         correct_join_line(simulation, computer);
     enum change_kind kind = computer->is_listed ? CHANGE_PROMOTE : CHANGE_ADD;
     operator_ask(simulation, is_old ? CHANGE_REMOVE : kind, computer->place);
@@ -254,6 +257,7 @@ static void forget_oddness(struct computer *computer)
     const struct ledger *ledger = computer->simulation->ledger;
     struct cluster_status status;
     if (ledger != NULL && ledger->lapses[computer->place].is_open) return;
+    if (ledger != NULL && ledger_is_behind_clone(computer)) return;
     if (computer_status(computer, &status) && status.is_ready && computer->is_member &&
         computer_has_all_files(computer))
         computer->is_odd = false;
