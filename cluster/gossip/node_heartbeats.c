@@ -87,6 +87,8 @@ struct heartbeat node_own_heartbeat(const struct node *node)
         if (neighbour_is_up(other)) heartbeat.hears[heartbeat.hears_count++] = other->id;
     }
     if (node->raft_is_open) {
+        const struct raft_server *own = node_server(&node->raft.configuration, node->id);
+        heartbeat.is_voter = own != NULL && own->role == RAFT_VOTER;
         heartbeat.stored_index = node_raft_durable(node);
         heartbeat.log_end = node_log_end(node);
         heartbeat.applied_index = fsm_decided(&node->fsm);

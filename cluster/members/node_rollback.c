@@ -248,7 +248,22 @@ static bool is_heard(const struct node *node, const struct neighbour *other)
            !node_needs_list(node, other);
 }
 
-/* Has it heard all other voters, or a majority of voters that are not in doubt themselves? */
+static bool is_one_of_two_voters(const struct node *node)
+{
+    size_t others = 0;
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        others += node_votes(node, node->heartbeats.neighbours[i].id);
+    return others == 1 && node_votes(node, node->id);
+}
+
+/* May it know of commits that this node has forgotten? A promotion counts as soon as the leader
+ * appends it. So one of two voters can make a majority with a stand-by, unknown to the other. */
+static bool is_witness(const struct node *node, const struct neighbour *other)
+{
+    return node_votes(node, other->id) || is_one_of_two_voters(node);
+}
+
+/* Has it heard all witnesses, or a majority of voters that are not in doubt themselves? */
 static bool has_heard_enough(const struct node *node, uint64_t now_ms)
 {
     size_t others = 0, heard = 0, sound = 0;
@@ -256,10 +271,11 @@ static bool has_heard_enough(const struct node *node, uint64_t now_ms)
     if (!waits_for_absent(node)) return true;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (!node_votes(node, other->id)) continue;
+        if (!is_witness(node, other)) continue;
         others++;
         heard += is_heard(node, other) || is_emptied(other);
-        sound += is_heard(node, other) && (other->last.flags & HEARTBEAT_COPIED) == 0;
+        sound += node_votes(node, other->id) && is_heard(node, other) &&
+                 (other->last.flags & HEARTBEAT_COPIED) == 0;
     }
     if (others > 0) return heard == others || 2 * sound > others + node_votes(node, node->id);
     if (!is_only_voter(node) || node_is_old(node)) return false;
@@ -280,12 +296,14 @@ static void enter_term(struct node *node)
 
 /* Does a log that ends there have all that may be committed? It does if every voter would vote for
  * it. What they report as committed is not enough, because a restart forgets that; but a node of
- * release 0.2.0 reports nothing else. */
+ * release 0.2.0 reports nothing else. A stand-by counts only if it has been promoted: otherwise its
+ * log may end in an entry that no voter has. */
 static bool has_all_committed(const struct node *node, struct log_end end)
 {
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (!node_votes(node, other->id) || is_emptied(other)) continue;
+        bool is_promoted = other->last.is_voter && is_witness(node, other);
+        if (!(node_votes(node, other->id) || is_promoted) || is_emptied(other)) continue;
         if (!neighbour_is_up(other) && !waits_for_absent(node)) continue;
         if (is_newer(other->last.log_end, end) || other->last.stored_index > end.index)
             return false;
@@ -363,7 +381,7 @@ static void report_wait(struct node *node, enum healing_cause cause, uint64_t no
     LOCAL_BUF(names, 2 * MEMBERS_MAX * (NODE_NAME_MAX + 1));
     for (size_t i = 0; i < node->heartbeats.count && !node->rollback.has_heard; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (node_votes(node, other->id) && !is_heard(node, other))
+        if (is_witness(node, other) && !is_heard(node, other))
             buf_printf(&names, "%s%s", names.len > 0 ? "," : "", other->name);
     }
     if (names.len == 0) buf_add(&names, slice_of("a leader"));

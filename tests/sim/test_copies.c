@@ -681,6 +681,61 @@ static void an_image_also_waits_for_voters_that_came_later(void **state)
     assert_all_have(1);
 }
 
+/* Two voters and a stand-by, at place 2. `copy` leads and has an image; the other is cut off. */
+static unsigned begin_with_stand_by(void)
+{
+    begin(1, 8192, FOREVER);
+    grow();
+    nodes_start(nodes_add("tea-3"));
+    assert_true(operator_change(&cluster, CHANGE_ADD, 2, 30 * 1000));
+    simulation_run(&cluster, 2000);
+    copy = nodes_leader();
+    nodes_take_image(copy->place);
+    simulation_isolate(&cluster, 1 - copy->place, true);
+    return 1 - copy->place;
+}
+
+/* The stand-by stays off. The kills also drop what is on its way to the other voter. */
+static void restart_voters_with_image(unsigned away)
+{
+    computer_kill(&cluster.computers[2], false);
+    computer_kill(&cluster.computers[away], false);
+    nodes_boot_image(copy->place);
+    simulation_isolate(&cluster, away, false);
+    nodes_start(away);
+}
+
+/* The leader and the promoted stand-by commit a message. Neither the image nor the other voter
+ * knows that they could. */
+static void an_image_of_one_of_two_voters_waits_for_the_stand_by(void **state)
+{
+    unsigned away = begin_with_stand_by();
+    cluster.computers[away].is_member = false; /* so that the operator asks the leader */
+    assert_true(operator_ask(&cluster, CHANGE_PROMOTE, 2));
+    WAIT_FOR(node_votes(copy->node, cluster.computers[2].dir.raft_id));
+    write_some(1);
+    restart_voters_with_image(away);
+    simulation_run(&cluster, 20 * 1000);
+    assert_null(nodes_leader());
+    assert_waits(HEALING_BOOT, 2);
+    nodes_start(2);
+    assert_all_have(1);
+}
+
+static void an_entry_that_only_a_stand_by_has_blocks_no_election(void **state)
+{
+    unsigned away = begin_with_stand_by();
+    uint64_t before = raft_last_index(&copy->node->raft);
+    struct message doomed;
+    message_init(&doomed, "never committed");
+    nodes_send(copy, &doomed.request);
+    WAIT_FOR(cluster.computers[2].node->raft.last_stored > before);
+    restart_voters_with_image(away);
+    nodes_start(2);
+    write_some(1);
+    assert_all_have(1);
+}
+
 static void an_image_that_knows_only_former_voters_catches_up(void **state)
 {
     begin(3, 8192, FOREVER);
@@ -824,6 +879,8 @@ int main(void)
                                         nodes_end),
         PROMISE_WITH("P1", an_only_voter_ends_if_a_stand_by_has_more, NULL, nodes_end),
         PROMISE_WITH("P1", an_image_also_waits_for_voters_that_came_later, NULL, nodes_end),
+        PROMISE_WITH("P1", an_image_of_one_of_two_voters_waits_for_the_stand_by, NULL, nodes_end),
+        cmocka_unit_test_teardown(an_entry_that_only_a_stand_by_has_blocks_no_election, nodes_end),
         PROMISE_WITH("P1", an_image_that_knows_only_former_voters_catches_up, NULL, nodes_end),
         PROMISE("P2", an_image_that_has_led_alone_keeps_its_own_messages),
         cmocka_unit_test_teardown(nobody_waits_for_a_member_that_has_lost_its_data, nodes_end),

@@ -793,6 +793,7 @@ static void a_beat_says_what_it_was_given(void **state)
                              .pushes_failed = 6,
                              .log_end = {.term = 3, .index = 12},
                              .commit_index = 10,
+                             .is_voter = true,
                              .contact_ms = 30,
                              .healings.of[HEALING_OLD] = {HEALING_WAITS, "tea-3"},
                              .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
@@ -826,8 +827,9 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.failover.written_ms == 64 && there->last.failover.age_ms == 9);
     assert_int_equal(there->last.healings.of[HEALING_OLD].step, HEALING_WAITS);
     assert_string_equal(there->last.healings.of[HEALING_OLD].detail, "tea-3");
+    assert_true(there->last.is_voter);
     /* The lengths in earlier releases. */
-    size_t by_0_4 = buf.len - 4 - 8 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")),
+    size_t by_0_4 = buf.len - 4 - 8 - 1 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")),
            by_0_3 = by_0_4 - 76, by_0_2 = by_0_3 - 81;
     for (size_t len = buf.len - 1; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
