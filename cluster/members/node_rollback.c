@@ -192,10 +192,12 @@ void node_rollback_asked(struct node *node, const struct membership_question *qu
 {
     check_forgotten(node, question);
     if (question->joined != 0 && !is_former_id(node, question)) return;
-    /* An emptied member cannot tell a clone from its original. */
-    if (!node->options.may_heal || waits_after_move(node)) return;
+    /* An emptied voter cannot tell a clone from its original. A stand-by always counts, because it
+     * may be new, and then only a leader can let it in. */
+    bool do_voters_count = node->options.may_heal && !waits_after_move(node);
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (node_votes(node, other->id) && !do_voters_count) continue;
         if (slice_is(self_name(question->self), other->name) &&
             strcmp(self_address(question->self), other->address) == 0)
             other->emptied_ms = clock_ms();

@@ -77,7 +77,7 @@ endforeach()
 
 # Seeds that once failed. A change of the simulation's random draws changes their course, so prefer
 # a scenario as the test of a fault.
-foreach(seed 1383 6088 9302 10620 10720 11383 14665 15480 17004 20166 29226 29928 31155 32281
+foreach(seed 1383 6088 9302 10620 10720 11383 14665 15480 17004 17851 20166 29226 29928 31155 32281
         34246 45768 46438 57370 68235 70436 83548 100592 500224 501962 506260 506827 509390 509800
         512313 512606 514332 518073 518672 700818)
     add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed})

@@ -736,6 +736,25 @@ static void an_entry_that_only_a_stand_by_has_blocks_no_election(void **state)
     assert_all_have(1);
 }
 
+/* The new node is in the log, but only a leader can let it in. */
+static void nobody_waits_for_a_stand_by_that_has_no_data_yet(void **state)
+{
+    begin(1, 8192, FOREVER);
+    grow();
+    nodes_start(nodes_add("tea-3"));
+    simulation_run(&cluster, 2000);
+    copy = nodes_leader();
+    unsigned away = 1 - copy->place;
+    uint64_t before = raft_last_index(&copy->node->raft);
+    simulation_isolate(&cluster, away, true);
+    cluster.computers[away].is_member = false; /* so that the operator asks the leader */
+    assert_true(operator_ask(&cluster, CHANGE_ADD, 2));
+    WAIT_FOR(copy->node->raft.last_stored > before);
+    nodes_boot_moved(copy->place);
+    simulation_isolate(&cluster, away, false);
+    WAIT_FOR(nodes_leader() != NULL);
+}
+
 static void an_image_that_knows_only_former_voters_catches_up(void **state)
 {
     begin(3, 8192, FOREVER);
@@ -881,6 +900,7 @@ int main(void)
         PROMISE_WITH("P1", an_image_also_waits_for_voters_that_came_later, NULL, nodes_end),
         PROMISE_WITH("P1", an_image_of_one_of_two_voters_waits_for_the_stand_by, NULL, nodes_end),
         cmocka_unit_test_teardown(an_entry_that_only_a_stand_by_has_blocks_no_election, nodes_end),
+        cmocka_unit_test_teardown(nobody_waits_for_a_stand_by_that_has_no_data_yet, nodes_end),
         PROMISE_WITH("P1", an_image_that_knows_only_former_voters_catches_up, NULL, nodes_end),
         PROMISE("P2", an_image_that_has_led_alone_keeps_its_own_messages),
         cmocka_unit_test_teardown(nobody_waits_for_a_member_that_has_lost_its_data, nodes_end),
