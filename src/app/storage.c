@@ -11,6 +11,8 @@
 #include "node/fatal.h"
 #include "projections/checkpoint.h"
 #include "store/event_store.h"
+#include "store/fault.h"
+#include "store/lmdb_file.h"
 
 enum { REBUILD_LOG_MS = 5000 };
 
@@ -98,6 +100,15 @@ static int take_fault(const struct storage *storage, struct errmsg *errmsg)
     return errmsg_fail(errmsg, ERR_DATA, "%.*s", (int)reason.len, reason.at);
 }
 
+/* If a damaged page has caused the crash, it would crash the node again and again. */
+static int check_after_crash(const struct storage *storage, struct errmsg *errmsg)
+{
+    struct event_store_damage damage;
+    if (!fault_take_crash(storage->history)) return 0;
+    log_warn("checking the history after a crash", "note=\"the node starts after that\"");
+    return lmdb_file_check(storage->history, NULL, NULL, &damage, errmsg);
+}
+
 static int open_history(struct storage *storage, struct errmsg *errmsg)
 {
     data_dir_path(&storage->dir, "history", storage->history, sizeof storage->history);
@@ -108,6 +119,7 @@ static int open_history(struct storage *storage, struct errmsg *errmsg)
                                           .may_heal = storage->config->cluster.heal,
                                           .damage_owner = storage};
     int rv = take_fault(storage, errmsg);
+    if (rv == 0) rv = check_after_crash(storage, errmsg);
     if (rv == 0) rv = event_store_open(&storage->events, &options, errmsg);
     if (rv == 0) rv = rebuild(storage, errmsg);
     if (rv == ERR_DATA) storage_note_damage(storage, errmsg->text);

@@ -1,5 +1,6 @@
 #include "store/fault.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <link.h>
 #include <setjmp.h>
@@ -14,6 +15,8 @@
 
 #include "base/log.h"
 
+enum { PATH_BYTES = 528 };
+
 struct range {
     uintptr_t from, to;
 };
@@ -22,6 +25,7 @@ struct range {
 static struct {
     struct range data, lock, code;
     mdb_filehandle_t fd; /* data.mdb's */
+    char crash_file[PATH_BYTES];
     fault_fn on_damage;
     void *owner;
 } watched;
@@ -77,6 +81,27 @@ static const char *damage_at(int number, uintptr_t data)
     return is_missing ? "the file is shorter than it was" : "the disk cannot read a part of it";
 }
 
+/* Leaves the file CRASH behind, and lets the signal kill the process. */
+static void on_crash(int number)
+{
+    int fd = open(watched.crash_file, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (fd >= 0) close(fd);
+    signal(number, SIG_DFL);
+    raise(number);
+}
+
+static void crash_path(const char *dir, char path[PATH_BYTES])
+{
+    snprintf(path, PATH_BYTES, "%s/CRASH", dir);
+}
+
+bool fault_take_crash(const char *dir)
+{
+    char path[PATH_BYTES];
+    crash_path(dir, path);
+    return unlink(path) == 0;
+}
+
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     uintptr_t data = (uintptr_t)info->si_addr, code = place_of_fault(context);
@@ -87,8 +112,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
     }
     if (watched.on_damage != NULL && (is_in(&watched.data, data) || is_in(&watched.code, code)))
         report(damage_at(number, data));
-    /* Another fault: it happens again now, and kills the process. */
-    signal(number, SIG_DFL);
+    on_crash(number);
 }
 
 static void on_assert(MDB_env *env, const char *what)
@@ -143,6 +167,7 @@ void fault_watch(MDB_env *env, const char *dir, fault_fn on_damage, void *owner)
         watched.data = find_map(&file, "/data.mdb");
     snprintf(lock, sizeof lock, "%s/lock.mdb", dir);
     if (stat(lock, &file) == 0) watched.lock = find_map(&file, "/lock.mdb");
+    crash_path(dir, watched.crash_file);
     watched.owner = owner;
     watched.on_damage = on_damage;
     mdb_env_set_assert(env, on_assert);
@@ -150,6 +175,7 @@ void fault_watch(MDB_env *env, const char *dir, fault_fn on_damage, void *owner)
     sigemptyset(&action.sa_mask);
     sigaction(SIGSEGV, &action, NULL);
     sigaction(SIGBUS, &action, NULL);
+    signal(SIGABRT, on_crash);
 }
 
 void fault_forget(void)
@@ -157,6 +183,7 @@ void fault_forget(void)
     if (watched.on_damage == NULL) return;
     signal(SIGSEGV, SIG_DFL);
     signal(SIGBUS, SIG_DFL);
+    signal(SIGABRT, SIG_DFL);
     memset(&watched, 0, sizeof watched);
 }
 

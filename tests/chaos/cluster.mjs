@@ -15,7 +15,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { Cluster, Node, freePorts, program, top } from '../lib/cluster.mjs';
+import { Cluster, Node, endsByDamage, freePorts, program, top, uncheckedCopies } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
 import { slow, until } from '../lib/wait.mjs';
@@ -93,6 +93,26 @@ export class Machine extends Node {
 
   command() {
     return [...(this.space ? ['nsenter', `--net=/run/netns/${this.space}`, '--'] : []), ...super.command()];
+  }
+
+  /* A damaged page of the history can crash the node long after the fault. It is then started
+   * again, as systemd would, but only once: that start must heal it. */
+  start(more) {
+    const { ended, cluster } = super.start(more);
+    ended.then(({ code, signal }) => {
+      const death = cluster.deaths.findIndex(one => one.ended === ended);
+      if (death < 0 || !this.hasBadHistory || !endsByDamage.includes(code ?? signal)) return;
+      cluster.deaths.splice(death, 1);
+      this.hasBadHistory = false;
+      this.troubledAt = performance.now();
+      this.start();
+    });
+    return this;
+  }
+
+  noteBadHistory() {
+    this.hasBadHistory = true;
+    this.env = { ...this.env, ...uncheckedCopies };
   }
 
   /* Connects the node to both bridges. */

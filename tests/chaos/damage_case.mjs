@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { Cluster, differences, freePorts } from '../lib/cluster.mjs';
+import { Cluster, differences, endsByDamage, freePorts, uncheckedCopies } from '../lib/cluster.mjs';
 import { download, sendFiles } from '../lib/files.mjs';
 import { request } from '../lib/http.mjs';
 import { addInvited } from '../lib/invited.mjs';
@@ -128,7 +128,10 @@ class Trial {
       await until(what, () => !victim.isUp || look(), 30_000, 100);
       if (victim.isUp) return;
       const code = await victim.end();
-      assert.ok(code === 1 && ++this.restarts < 3, `${victim.name} ended with ${code}`);
+      assert.ok(
+        endsByDamage.includes(code) && ++this.restarts < 3,
+        `${victim.name} ended with ${code}`,
+      );
       victim.start();
     }
   }
@@ -177,6 +180,7 @@ class Trial {
       await this.sayMany(5);
       await victim.kill();
       damages[damage](find(), { row, seed, old });
+      if (row.name === 'history/data.mdb') victim.env = uncheckedCopies;
       victim.start(
         row.name === 'secret'
           ? ['--cluster-join-token', await this.cli(await cluster.leader(), 'members', 'invite')]

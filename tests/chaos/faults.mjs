@@ -179,6 +179,7 @@ export const faults = {
     started();
     const file = newestFile(node.dataDir);
     flipBits(file, random);
+    if (file.endsWith('data.mdb')) node.noteBadHistory();
     startHarmed(node);
     say(`${path.relative(node.dataDir, file)}: ${await recovery(cluster, node)}`);
   } },

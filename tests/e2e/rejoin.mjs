@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { describe, test } from 'node:test';
-import { Cluster, differences, run, top } from '../lib/cluster.mjs';
+import { Cluster, differences, run, top, uncheckedCopies } from '../lib/cluster.mjs';
 import { download, sendFiles } from '../lib/files.mjs';
 import { request } from '../lib/http.mjs';
 import { admit, remove, transferTo } from '../lib/members.mjs';
@@ -126,6 +126,35 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     await one.say('tea', 'this makes it write');
     assert.equal(await two.end(), 1, two.logTail());
     await heals(two.start(), id);
+  });
+
+  // LMDB believes the size of a row when it splits a page, and the crash is in libc's memcpy.
+  test('heals at the next start after damage has caused a crash elsewhere', limit, async t => {
+    const [one, two] = (await begin(t)).nodes,
+      id = idOf(two);
+    await two.stop();
+    const bytes = fs.readFileSync(file(two, 'history/data.mdb'));
+    const commandRow = Buffer.from('0800000000001000', 'hex'); // sizes of value, flags and key
+    while (bytes.includes(commandRow)) bytes[bytes.indexOf(commandRow) + 3] ^= 0x10;
+    fs.writeFileSync(file(two, 'history/data.mdb'), bytes);
+    two.env = uncheckedCopies;
+    await two.start().ready();
+    for (let i = 0; i < 300 && two.isUp; i++) await one.post('tea', 'the page fills up');
+    assert.equal(await two.end(), 'SIGSEGV', two.logTail());
+    assert.match((await heals(two.start(), id)).detail, /a node exceeds the page/);
+  });
+
+  test('keeps its data after a crash that no damage has caused', limit, async t => {
+    const cluster = await begin(t),
+      [, two] = cluster.nodes,
+      id = idOf(two);
+    process.kill(two.pid, 'SIGABRT');
+    assert.equal(await two.end(), 'SIGABRT');
+    await two.start().ready();
+    assert.equal(await two.stop(), 0);
+    await two.start().ready();
+    assert.equal(idOf(two), id);
+    assert.equal(two.log().match(/checking the history after a crash/g).length, 1);
   });
 
   test('keeps its files and its privacy, and never looks like an open chat', limit, async t => {

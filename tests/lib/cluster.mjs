@@ -22,6 +22,12 @@ export const program = process.env.LIVETEA_BIN ?? path.join(top, 'build/dev/src/
 // Nodes read all LIVETEA_ variables as settings, so do not pass on those for the tests.
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('LIVETEA_')));
 
+/* The environment for a node whose history has bad bits. LMDB may then copy too many bytes, and the
+ * address sanitizer would end the node before it could react as it does for users. */
+export const uncheckedCopies = { ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ''}:replace_intrin=0` };
+/* How a node may end, by exit code or signal, when LMDB uses a damaged page. */
+export const endsByDamage = [1, 'SIGSEGV', 'SIGBUS', 'SIGABRT'];
+
 const children = new Set();
 const dirs = new Set(); // of clusters that are not stopped yet
 process.on('exit', () => {
