@@ -51,7 +51,7 @@ foreach(function
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
 foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles
-        copies leading failover messages disk_errors rivals upgrade file_copies)
+        copies images stand_bys leading failover messages disk_errors rivals upgrade file_copies)
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
 endforeach()
@@ -86,5 +86,5 @@ foreach(seed 1383 6088 9302 10620 10720 11383 14665 15480 17004 17851 20166 2922
 endforeach()
 
 # Too long for core.
-livetea_tier(nodes sim.mutations sim.copies sim.counts sim.replacing sim.soak_1)
+livetea_tier(nodes sim.mutations sim.copies sim.images sim.counts sim.replacing sim.soak_1)
 livetea_label_tests()

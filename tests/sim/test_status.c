@@ -1,7 +1,7 @@
 /* What each node reports about leaders, failovers and the other nodes. */
 #include <string.h>
 
-#include "nodes.h"
+#include "copy.h"
 
 static unsigned place_of_leader(void)
 {
@@ -131,6 +131,40 @@ static void only_a_node_that_lacks_older_events_is_behind(void **state)
     assert_false(nodes_status(watcher).members[full].keeps_up);
 }
 
+static void a_restarted_node_knows_the_url_of_a_dead_member(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    unsigned dead = third();
+    nodes_stop(dead);
+    restart();
+    assert_string_equal(nodes_status(copy->place).members[dead].http, "http://tea.example");
+}
+
+static void assert_distrusts_days(const struct computer *computer, int64_t days)
+{
+    int64_t ahead_ms = nodes_status(computer->place).date.ahead_ms;
+    assert_int_equal((ahead_ms + DAY_IN_MS / 2) / DAY_IN_MS, days);
+}
+
+/* As a leader, it would otherwise delete messages by that date. */
+static void a_node_that_joins_under_a_wrong_date_distrusts_it(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    write_some(1);
+    grow();
+    assert_distrusts_days(&cluster.computers[3], 0);
+    for (unsigned i = 0; i < cluster.count; i++)
+        cluster.computers[i].process.clock_wrong_ms += 400 * DAY_IN_MS;
+    write_some(1);
+    nodes_boot_empty(copy->place);
+    assert_all_have(2);
+    assert_distrusts_days(copy, 400);
+    for (unsigned i = 0; i < cluster.count; i++)
+        cluster.computers[i].process.clock_wrong_ms -= 400 * DAY_IN_MS;
+    simulation_run(&cluster, 1000);
+    assert_distrusts_days(copy, 0);
+}
+
 int main(void)
 {
 #define THREE(name) cmocka_unit_test_setup_teardown(name, nodes_three, nodes_end)
@@ -141,6 +175,8 @@ int main(void)
         THREE(a_node_out_of_reach_shows_no_old_figures),
         THREE(a_dead_leader_is_not_out_of_reach),
         THREE(only_a_node_that_lacks_older_events_is_behind),
+        cmocka_unit_test_teardown(a_restarted_node_knows_the_url_of_a_dead_member, nodes_end),
+        cmocka_unit_test_teardown(a_node_that_joins_under_a_wrong_date_distrusts_it, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
