@@ -9,6 +9,8 @@
  * Only one thread at a time may call these functions.
  */
 #pragma once
+#include <stdatomic.h>
+
 #include "base/err.h"
 #include "base/limits.h"
 #include "chat/event.h"
@@ -25,8 +27,9 @@ struct former_history { /* what a healing node could still read; zeros: unknown 
 };
 
 struct rejoin {
-    bool is_possible; /* healing is allowed, and there are other voters */
-    char path[256];   /* of the data directory, also during REJOIN_ASKS */
+    /* Healing is allowed, and there are other voters. Any thread that LMDB crashes reads it. */
+    atomic_bool is_possible;
+    char path[256]; /* of the data directory, also during REJOIN_ASKS */
 
     /* The file has the rest. */
     enum rejoin_step step;
