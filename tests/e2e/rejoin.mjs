@@ -112,6 +112,7 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     await transferTo(cluster, one);
     await two.kill();
     await fill(cluster, 200);
+    await transferTo(cluster, one); // a busy machine may have elected the third node meanwhile
     damageSnapshots(one);
     two.start();
     await heals(one, ids[0]);
