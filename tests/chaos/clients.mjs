@@ -39,7 +39,12 @@ export class Watcher {
     this.isOver = false;
   }
 
-  get node() { return this.cluster.nodes[this.at % this.cluster.nodes.length]; }
+  /* A member that comes or goes changes what `at` means, but moves no open connection. */
+  get node() {
+    const { nodes } = this.cluster;
+    return this.view?.socket.isOpen ? this.joined : nodes[this.at % nodes.length];
+  }
+
   get isConnected() { return this.view !== null && this.view?.socket.isOpen === true; }
 
   async backOff() {
@@ -87,6 +92,7 @@ export class Watcher {
       throw new Error(`the join was refused: ${JSON.stringify(reply.response)}`);
     }
     this.view = view;
+    this.joined = node;
   }
 
   /* Gets each frame after the view has handled it. */

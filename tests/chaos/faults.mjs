@@ -297,7 +297,7 @@ export async function strike(cluster, name, { random, history, say, holdMs: [hol
   const nodes = order.slice(0, count);
   const hold = holdMin + random() * (holdMax - holdMin);
   const isWide = fault.isWide || count >= majority;
-  const touched = fault.isHarmless ? [] : isWide ? cluster.nodes : nodes;
+  const touched = fault.isHarmless ? [] : isWide ? [...cluster.nodes] : nodes;
   const record = { op: 'nemesis', f: name, n: nodes.map(node => node.number), leader: nodes.includes(leader), majority: count < majority };
   const words = [];
   for (const node of touched) node.trouble(1);
