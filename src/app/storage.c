@@ -104,9 +104,11 @@ static int take_fault(const struct storage *storage, struct errmsg *errmsg)
 static int check_after_crash(const struct storage *storage, struct errmsg *errmsg)
 {
     struct event_store_damage damage;
-    if (!fault_take_crash(storage->history)) return 0;
+    if (!fault_has_crashed(storage->history)) return 0;
     log_warn("checking the history after a crash", "note=\"the node starts after that\"");
-    return lmdb_file_check(storage->history, NULL, NULL, &damage, errmsg);
+    int rv = lmdb_file_check(storage->history, NULL, NULL, &damage, errmsg);
+    if (rv == 0) fault_forget_crash(storage->history);
+    return rv;
 }
 
 static int open_history(struct storage *storage, struct errmsg *errmsg)

@@ -14,7 +14,7 @@
  *   ADDRESSES the members' addresses, once one has changed (cluster/members/node_members.h)
  *   URLS      the members' public URLs (the same header)
  *   raft/     libraft's log
- *   history/  the event store, and FAULT after a crash in it (app/storage.c)
+ *   history/  the event store, and FAULT or CRASH after a crash (app/storage.c)
  *   projections  a checkpoint of the read models (projections/checkpoint.h); may be missing
  *   files/    uploaded files (file_store.h), unless files.dir is set
  *

@@ -95,11 +95,18 @@ static void crash_path(const char *dir, char path[PATH_BYTES])
     snprintf(path, PATH_BYTES, "%s/CRASH", dir);
 }
 
-bool fault_take_crash(const char *dir)
+bool fault_has_crashed(const char *dir)
 {
     char path[PATH_BYTES];
     crash_path(dir, path);
-    return unlink(path) == 0;
+    return access(path, F_OK) == 0;
+}
+
+void fault_forget_crash(const char *dir)
+{
+    char path[PATH_BYTES];
+    crash_path(dir, path);
+    (void)unlink(path); /* or the next start checks again */
 }
 
 static void on_signal(int number, siginfo_t *info, void *context)

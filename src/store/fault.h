@@ -6,9 +6,9 @@
  *   data.mdb  damage: part of the file is missing or unreadable, or a page points nowhere
  *   lock.mdb  a full or failing disk: this file only lists the current readers
  *
- * Any other crash kills the process as usual. But LMDB trusts the sizes in its pages, so damage can
- * also crash memcpy or malloc. The handler cannot tell that from a bug. It leaves an empty file
- * CRASH next to data.mdb, and the next start checks the pages.
+ * Other faults and aborts kill the process as usual. But LMDB trusts the sizes in its pages,
+ * so damage can also crash memcpy or malloc. The handler cannot tell that from a bug. It leaves an
+ * empty file CRASH next to data.mdb, and each start checks the pages until they are found sound.
  */
 #pragma once
 #include <stdbool.h>
@@ -25,8 +25,9 @@ void fault_watch(MDB_env *env, const char *dir, fault_fn on_damage, void *owner)
 const char *fault_catch(void (*read)(void *owner), void *owner);
 /* Before the environment is closed. */
 void fault_forget(void);
-/* Deletes the file CRASH in `dir`. Returns false if there was none. */
-bool fault_take_crash(const char *dir);
+/* These look for the file CRASH in `dir`, and delete it. */
+bool fault_has_crashed(const char *dir);
+void fault_forget_crash(const char *dir);
 
 /* Replaces the map of lock.mdb by a copy in memory, for btrfs, where every write to the file needs
  * free space. Call it after fault_watch and before anybody reads. Other processes no longer see

@@ -78,6 +78,20 @@ async function heals(node, oldId) {
   return report;
 }
 
+/* LMDB believes the size of a row when it splits a page, and the crash is in libc. */
+async function crashInMemcpy(node, writer) {
+  await node.stop();
+  const bytes = fs.readFileSync(file(node, 'history/data.mdb'));
+  const commandRow = Buffer.from('0800000000001000', 'hex'); // sizes of value, flags and key
+  while (bytes.includes(commandRow)) bytes[bytes.indexOf(commandRow) + 3] ^= 0x10;
+  fs.writeFileSync(file(node, 'history/data.mdb'), bytes);
+  node.env = uncheckedCopies;
+  await node.start().ready();
+  for (let i = 0; i < 300 && node.isUp; i++)
+    await writer.post('tea', 'the page fills up').catch(() => {}); // the writer may crash
+  assert.equal(await node.end(), 'SIGSEGV', node.logTail());
+}
+
 async function healsAfter(node, damage) {
   const id = idOf(node);
   await node.kill();
@@ -129,20 +143,18 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     await heals(two.start(), id);
   });
 
-  // LMDB believes the size of a row when it splits a page, and the crash is in libc's memcpy.
   test('heals at the next start after damage has caused a crash elsewhere', limit, async t => {
     const [one, two] = (await begin(t)).nodes,
       id = idOf(two);
-    await two.stop();
-    const bytes = fs.readFileSync(file(two, 'history/data.mdb'));
-    const commandRow = Buffer.from('0800000000001000', 'hex'); // sizes of value, flags and key
-    while (bytes.includes(commandRow)) bytes[bytes.indexOf(commandRow) + 3] ^= 0x10;
-    fs.writeFileSync(file(two, 'history/data.mdb'), bytes);
-    two.env = uncheckedCopies;
-    await two.start().ready();
-    for (let i = 0; i < 300 && two.isUp; i++) await one.post('tea', 'the page fills up');
-    assert.equal(await two.end(), 'SIGSEGV', two.logTail());
+    await crashInMemcpy(two, one);
     assert.match((await heals(two.start(), id)).detail, /a node exceeds the page/);
+  });
+
+  test('a single server refuses that damage at each start', limit, async t => {
+    const [node] = (await begin(t, { nodes: 1 })).nodes;
+    await crashInMemcpy(node, node);
+    for (let i = 0; i < 2; i++) assert.equal(await node.start().end(), 3, node.logTail());
+    assert.match(node.logTail(1), /a node exceeds the page/);
   });
 
   test('keeps its data after a crash that no damage has caused', limit, async t => {
