@@ -1,5 +1,6 @@
 // The functions that we replace in the stock Phoenix and LiveView clients, and the private state
-// that we use (docs/decisions/0004). tests/e2e/stock_clients.mjs fails if an upgrade removes one.
+// that we use (docs/decisions/0004). tests/e2e/pages/stock_clients.mjs fails if an upgrade removes
+// one.
 /** @import { Push, Socket } from "phoenix" */
 /** @import { LiveSocket } from "phoenix_live_view" */
 

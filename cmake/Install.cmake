@@ -52,7 +52,7 @@ install(FILES ${manual}/livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-comple
 install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES ${manual}/livetea.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
-# Rewrites the two reference pages in docs. tests/e2e/manual.mjs fails if they are stale.
+# Rewrites the two reference pages in docs. tests/e2e/project/manual.mjs fails if they are stale.
 add_custom_target(reference
     COMMAND ${CMAKE_SOURCE_DIR}/scripts/reference.mjs $<TARGET_FILE:livetea_manual> VERBATIM)
 

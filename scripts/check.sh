@@ -80,7 +80,7 @@ check_cpp() {
         '-Duthash_fatal(words)=' -D_GNU_SOURCE -DLIVETEA_CLIENT_VERSION=x -Isrc -I. src cluster
 }
 
-# Systemd rates the unit from 0 (safe) to 100. tests/e2e/attacks.mjs checks the details (S-53).
+# Systemd rates the unit from 0 (safe) to 100. The test e2e.attacks checks the details (S-53).
 check_service() {
     systemd-analyze security --offline=true --threshold=20 --no-pager deploy/livetea.service
 }

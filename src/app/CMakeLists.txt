@@ -16,7 +16,7 @@ target_link_libraries(livetea PRIVATE livetea_app livetea_compiler)
 
 if(LIVETEA_ARCH) # cmake/Static.cmake
     target_sources(livetea PRIVATE static.c)
-    # For tests/e2e/static.mjs: the same program as a node under qemu-user.
+    # For tests/e2e/operations/static.mjs: the same program as a node under qemu-user.
     add_executable(livetea_emulated EXCLUDE_FROM_ALL
         main.c program.c static.c ${CMAKE_SOURCE_DIR}/tests/lib/no_aio.c)
     target_link_libraries(livetea_emulated PRIVATE livetea_app livetea_compiler -Wl,--wrap=syscall)

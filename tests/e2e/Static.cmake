@@ -23,8 +23,8 @@ foreach(test ${tests})
         continue()
     endif()
     string(REPLACE e2e. "" name ${test})
-    add_test(NAME e2e.static.${name} COMMAND ${node_in_session} --test-reporter=spec
-        ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs)
+    get_property(file TEST ${test} PROPERTY LIVETEA_SOURCE)
+    add_test(NAME e2e.static.${name} COMMAND ${node_in_session} --test-reporter=spec ${file})
     foreach(property LABELS TIMEOUT COST RESOURCE_LOCK ENVIRONMENT)
         get_property(value TEST ${test} PROPERTY ${property})
         list(TRANSFORM value REPLACE "^LIVETEA_BIN=.*"

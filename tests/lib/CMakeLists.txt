@@ -67,7 +67,7 @@ add_library(livetea_slow_names OBJECT slow_names.c)
 target_link_libraries(livetea_slow_names PRIVATE livetea_compiler)
 target_include_directories(livetea_slow_names PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 
-# Runs the frame code of src/web alone, for tests/e2e/ws_cases.mjs.
+# Runs the frame code of src/web alone, for tests/e2e/security/ws_cases.mjs.
 add_executable(echo_server echo_server.c)
 target_link_libraries(echo_server PRIVATE livetea_web livetea_base livetea_compiler)
 

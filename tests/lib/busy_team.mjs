@@ -1,5 +1,5 @@
 // A team in which Kari has many rooms and a long lobby, and the things that happen to her page.
-// `scripts/bench page` times them, and e2e/page_work.mjs counts their work.
+// `scripts/bench page` times them, and e2e/pages/page_work.mjs counts their work.
 import { Cluster } from './cluster.mjs';
 import { enable, must, tokenOf } from './team.mjs';
 

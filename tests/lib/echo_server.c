@@ -1,4 +1,4 @@
-/* A WebSocket server that returns each message, for tests/e2e/ws_cases.mjs. It uses the program's
+/* A WebSocket server that returns each message, for the test e2e.ws_cases. It uses the program's
  * frame code, but nothing else of it.
  *
  *     echo_server [MESSAGE_MAX]

@@ -16,6 +16,6 @@ function endSoon() {
 
 // Programs that a test starts inherit NODE_TEST_CONTEXT, but they are not in tests/e2e.
 const isRun = process.env.NODE_TEST_CONTEXT || process.execArgv.some(word => word.startsWith('--test-reporter'));
-const isTest = isRun && path.basename(path.dirname(process.argv[1])) === 'e2e';
+const isTest = isRun && path.basename(path.resolve(process.argv[1], '../..')) === 'e2e';
 // Registered after the test file's own hooks, so that it runs last.
 if (isTest) queueMicrotask(() => after(endSoon));

@@ -52,7 +52,7 @@ passes() { # test, title
     case $1 in
     e2e.*)
         LIVETEA_BIN=$copy/$build/src/app/livetea LIVETEA_ECHO_SERVER=$copy/$build/tests/lib/echo_server \
-            timeout -k 5 300 node --test-name-pattern="${2:-.}" --test-reporter=tap "tests/e2e/${1#e2e.}.mjs" >test.log 2>&1 || return 1
+            timeout -k 5 300 node --test-name-pattern="${2:-.}" --test-reporter=tap tests/e2e/*/"${1#e2e.}.mjs" >test.log 2>&1 || return 1
         ;;
     sim.seeds) timeout -k 5 900 $build/tests/sim/soak --seeds 1000 --seconds 600 --until-failure >test.log 2>&1 || return 1 ;;
     scripts/*)

@@ -1,0 +1,99 @@
+// Messages in a browser: the markup of docs/markup.md, and text that only looks like it.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { Browser } from '../../lib/browser.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+let cluster, browser, node;
+const limit = { timeout: deadline(60_000) };
+
+before(async () => {
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [node] = cluster.nodes;
+}, { timeout: deadline(60_000) });
+
+after(async () => {
+  try {
+    await browser?.stop();
+  } finally {
+    await cluster?.down();
+  }
+}, { timeout: deadline(30_000) });
+
+/* Sends the texts to a room. Resolves to the elements that show them. */
+async function show(room, texts) {
+  for (const text of texts) await node.post(room, text, { sender: 'Maja' });
+  const tab = await browser.visit(node.url, `/${room}`, { name: 'Kari' });
+  assert.equal((await tab.messages()).length, texts.length);
+  return tab;
+}
+
+test('text that only looks like markup is shown as typed', limit, async () => {
+  const texts = ['[ana]: tomorrow', 'handlers[name](args)', '2*3*4 = 24', '__init__.py', '2~3 pm, 5~6 pm', '\\\\server\\share', '¯\\_(ツ)_/¯',
+    '3. a\n1. b\n2. c', '1986. What a year', '-', '#', '>', '# Title', '[text](javascript:tea)', 'a  b\n\n\n  c', '| a | b |\n|---|---|', '*.c, *.h'];
+  const tab = await show('typed', texts);
+  assert.deepEqual(await tab.texts(), texts);
+  const bodies = tab.page.locator('#messages .body');
+  // No text is left of the column of messages, where the avatars are.
+  for (const [i, text] of texts.entries()) {
+    const { body, words } = await bodies.nth(i).evaluate(element => {
+      const range = document.createRange();
+      range.selectNodeContents(element);
+      return { body: element.getBoundingClientRect().left, words: range.getBoundingClientRect().left };
+    });
+    assert.ok(words >= body, text);
+  }
+});
+
+test('marks format the text and keep the words', limit, async () => {
+  const examples = [
+    ['**a** *b* ~~c~~ `d`', 'a b c d', 'strong, em, del, code'],
+    ['```select 1;\nselect 2;```', 'select 1;\nselect 2;', 'pre code'],
+    ['> can you?\nyes', 'can you?\nyes', 'blockquote'],
+    ['- a\n- b', 'a\nb', 'ul li'],
+  ];
+  const tab = await show('marks', examples.map(([text]) => text));
+  assert.deepEqual(await tab.texts(), examples.map(([, shown]) => shown));
+  const found = await tab.page.locator('#messages .body').evaluateAll((bodies, selectors) =>
+    bodies.map((body, i) => [...body.querySelectorAll(selectors[i])].map(element => element.innerText)), examples.map(([, , selector]) => selector));
+  assert.deepEqual(found, [['a', 'b', 'c', 'd'], ['select 1;\nselect 2;'], ['can you?'], ['a', 'b']]);
+});
+
+test('addresses become links, without the characters around them', limit, async () => {
+  const texts = ['http://localhost:3000/', 'http://wiki/page', '"http://wiki/page"', '见http://wiki/page。', 'http://wiki/page…', 'http://wiki/page;', '[http://wiki/page]', 'https://tea.example/_x_ _and https://tea.example/_x_ too_'];
+  const tab = await show('links', texts);
+  const links = await tab.page.locator('#messages .body').evaluateAll(bodies => bodies.map(body => [...body.querySelectorAll('a')].map(a => a.getAttribute('href'))));
+  assert.deepEqual(links, [['http://localhost:3000/'], ...Array(6).fill(['http://wiki/page']), Array(2).fill('https://tea.example/_x_')]);
+});
+
+test('people can be mentioned by any name, and see it', limit, async () => {
+  const people = { "O'Brien": "@O'Brien: hi", 'Dr. Ana': 'hi @Dr. Ana!', 'kari.n': '@kari.n', ana: '谢谢@ana “@ana”', 李雷: '@李雷你好' };
+  const room = 'people';
+  for (const name of Object.keys(people)) await node.post(room, 'here', { sender: name });
+  for (const text of Object.values(people)) await node.post(room, text, { sender: 'Maja' });
+  for (const [name, text] of Object.entries(people)) {
+    const tab = await browser.visit(node.url, `/${room}`, { name });
+    const marked = await tab.page.locator('#messages .mention').evaluateAll(all => {
+      const colors = all.map(element => getComputedStyle(element).backgroundColor);
+      const usual = colors.sort((a, b) => colors.filter(c => c === b).length - colors.filter(c => c === a).length)[0];
+      return all.filter(element => getComputedStyle(element).backgroundColor !== usual).map(element => element.textContent);
+    });
+    assert.deepEqual(marked, Array(text.split('@').length - 1).fill(`@${name}`), name);
+    await tab.page.close();
+  }
+});
+
+test('a room in a message is a link without a page load', limit, async () => {
+  const tab = await show('from-here', ['see #to-there, please']);
+  await tab.mark();
+  await tab.page.getByRole('link', { name: '#to-there' }).last().click();
+  await until('the other room is shown', async () => await tab.path() === '/to-there');
+  await tab.assertSamePage();
+});
+
+test('the list of rooms shows the last message without marks', limit, async () => {
+  await node.post('preview', '**Tea** is\n`ready`', { sender: 'Maja' });
+  const tab = await browser.visit(node.url, '/');
+  await until('the message is in the list', async () => (await tab.page.locator('.list').innerText()).includes('Maja: Tea is ready'));
+});

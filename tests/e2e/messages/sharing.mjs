@@ -1,0 +1,349 @@
+// Sharing by a link: forwarding, a room's files and calls. Also the room's header and message box
+// on a phone, where the menu has these.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
+import { after, before, beforeEach, test } from 'node:test';
+import { Browser } from '../../lib/browser.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { send, upload } from '../../lib/files.mjs';
+import { addPerson, addRooms, ask, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000) };
+const visits = [];
+const service = http.createServer((request, response) => {
+  visits.push(request);
+  response.end('A stand-in for a video service');
+});
+let cluster, node, browser, tab, page, ola, room, serviceUrl;
+let count = 0;
+
+const as = async (name, what, body) => must(node, what, await tokenOf(cluster, name), body);
+const write = (where, text, more) =>
+  as('Kari', `POST /api/rooms/${where}/messages`, { text, ...more });
+const stored = async where => (await as('Kari', `GET /api/rooms/${where}/messages`)).messages;
+const newest = where => until('a message', async () => (await stored(where)).at(-1));
+const setCalls = url => operate(cluster, 'PATCH /api/cluster/settings', { 'ui.call_url': url });
+const open = path => tab.open(`${node.url}/${path}`);
+const becomes = (read, wanted) =>
+  until(`it is ${JSON.stringify(wanted)}`, async () => {
+    assert.deepEqual(await read(), wanted);
+    return true;
+  });
+
+async function writeWithFile(where, text, name) {
+  const token = await tokenOf(cluster, 'Kari');
+  const file = await upload(node, name, Buffer.from('tea'), { token });
+  return (await send(node, where, [file.upload], { token, text })).value;
+}
+
+async function privateRoom() {
+  const body = { name: `Salaries${count}`, private: true, members: ['maja'] };
+  return (await as('Kari', 'POST /api/rooms', body)).room;
+}
+
+/* Opens the dialog for a message, by keyboard. */
+async function forward(line, where = page) {
+  await where.locator(line).hover();
+  await where.getByRole('button', { name: 'More actions' }).press('Enter');
+  await where.getByRole('menuitem', { name: 'Forward' }).press('Enter');
+  await where.getByRole('dialog', { name: 'Forward' }).waitFor();
+}
+
+/* Sends a forward. Until its room has opened, Enter alone sends no draft. */
+async function sendDraft(where = tab) {
+  await until('the box has the focus', () => where.hasFocus());
+  await where.page.keyboard.press('Enter');
+}
+
+/* Confirms the question, and resolves to the address that opens. */
+async function joinCall({ page: where, context } = tab) {
+  await where.getByRole('link', { name: 'Start call' }).waitFor();
+  const [opened] = await Promise.all([context.waitForEvent('page'), where.keyboard.press('Enter')]);
+  await opened.getByText('A stand-in').waitFor();
+  assert.equal(await opened.evaluate(() => window.opener), null);
+  await opened.close();
+  return opened.url();
+}
+
+before(async () => {
+  await once(service.listen(0, '127.0.0.1'), 'listening');
+  serviceUrl = `http://127.0.0.1:${service.address().port}`;
+  [cluster, browser] = await Promise.all([startTeam(), Browser.start()]);
+  [node] = cluster.nodes;
+  await tokenOf(cluster, 'Maja');
+  tab = await browser.visit(node.url, '/lobby', { name: 'Kari', team: cluster });
+  ola = await browser.visit(node.url, '/lobby', { name: 'Ola', team: cluster });
+  ({ page } = tab);
+  await page.addInitScript(() => {
+    window.open = () => null;
+  }); // as with a strict popup blocker
+}, limit);
+beforeEach(async () => {
+  room = `tea-${String.fromCharCode(97 + count++)}`;
+  await addRooms(cluster, 'Kari', [room]);
+  await page.setViewportSize({ width: 1366, height: 768 });
+}, limit);
+after(() => Promise.all([browser?.stop(), cluster?.down(), service.close()]), limit);
+
+test('forwarding keeps the draft of a renamed room, and the quote names files', limit, async () => {
+  const { number } = await writeWithFile('lobby', 'The plan', 'plan.pdf');
+  await as('Kari', `PATCH /api/rooms/${room}`, { name: 'grønn' });
+  await open('grønn');
+  await tab.box.fill('My draft');
+  await open('lobby');
+  await forward(`#m-${number}`);
+  assert.equal(await page.getByRole('checkbox').count(), 0);
+  await page.keyboard.type('gronn\n');
+  await becomes(() => tab.text, `My draft\n${node.url}/lobby/${number}\n`);
+  await page.keyboard.type('Look\n');
+  assert.equal((await newest(room)).text, `My draft\n${node.url}/lobby/${number}\nLook`);
+  assert.match(await page.locator('.linked').innerText(), /Kari in #lobby\s+The plan\s+plan\.pdf/);
+});
+
+test('forwarding a forward without a comment links to the original', limit, async () => {
+  const link = `${node.url}/lobby/${(await write('lobby', 'The original')).number}`;
+  await open(room);
+  for (const comment of ['', ' Look']) {
+    const { number } = await write(room, link + comment);
+    await page.locator(`#m-${number} .linked`).waitFor();
+    await forward(`#m-${number}`);
+    await page.keyboard.type(`${room}\n`);
+    await becomes(() => tab.text, comment ? `${node.url}/${room}/${number}\n` : `${link}\n`);
+    await tab.box.fill('');
+  }
+});
+
+test('a reply can be forwarded to its own room, and leaves an edit alone', limit, async () => {
+  const first = await write(room, 'When?');
+  const { number } = await write(room, 'At three', { thread: first.number });
+  await open(`${room}/thread/${first.number}`);
+  await tab.box.press('ArrowUp');
+  await becomes(() => tab.text, 'When?');
+  await forward(`#t-${number}`);
+  await page.keyboard.type(`${room}\n`);
+  await becomes(() => tab.path(), `/${room}`);
+  assert.equal(await tab.text, 'When?');
+  await page.getByRole('button', { name: 'Cancel' }).click();
+  assert.equal(await tab.text, `${node.url}/${room}/thread/${number}\n`);
+  await tab.box.press('Enter');
+  await page.locator('.linked', { hasText: 'At three' }).waitFor();
+});
+
+test(
+  'an outsider in a new conversation gets no private text, title or file name',
+  limit,
+  async () => {
+    const secret = await privateRoom();
+    const { number } = await writeWithFile(secret, 'Ola gets more', 'raises.pdf');
+    await open(secret);
+    await forward(`#m-${number}`);
+    await page.getByText('This message is private.').waitFor();
+    await tab.accessible('the dialog');
+    await page.keyboard.type('ola\n');
+    await becomes(() => tab.text, `${node.url}/${secret}/${number}\n`);
+    await sendDraft();
+    await page.locator('.linked', { hasText: 'raises.pdf' }).waitFor();
+    await ola.open(node.url + (await tab.path()));
+    await ola.sees(`${node.url}/${secret}/${number}`);
+    await until('the quotes are answered', () => ola.named('quotes').some(one => ola.reply(one)));
+    const seen = JSON.stringify(ola.received) + (await ola.page.content());
+    assert.doesNotMatch(seen, /Salaries|gets more|raises/i);
+  },
+);
+
+test('Forward lists only rooms where one can post, and warns about guests', limit, async () => {
+  await addPerson(cluster, 'gus', { role: 'guest' });
+  await as('Maja', 'POST /api/rooms', { name: 'shop-news', members: ['kari'] });
+  await as('Maja', 'POST /api/rooms', { name: 'shop-rules' });
+  await as('Kari', 'POST /api/rooms', { name: 'shop-talk', members: ['gus'] });
+  for (const [who, name] of [
+    ['Maja', 'news'],
+    ['Maja', 'rules'],
+    ['Kari', 'talk'],
+  ])
+    await as(who, `PATCH /api/rooms/shop-${name}`, { announcement: true });
+  const { number } = await write(room, 'New prices');
+  await open(room);
+  await forward(`#m-${number}`);
+  await page.getByText('Guests will see this message only if').waitFor();
+  await page.keyboard.type('shop');
+  await until('the server has answered', () => tab.named('find').every(one => tab.reply(one)));
+  await becomes(() => page.getByRole('option').allInnerTexts(), ['shop-talk\nhas guests']);
+  await tab.accessible('the dialog');
+  for (const key of ['Tab', 'Tab', 'Space', 'Enter']) await page.keyboard.press(key);
+  await until('the draft', async () => (await tab.text).includes('> New prices'));
+  await operate(cluster, 'POST /api/accounts/gus/role', { role: 'member' });
+});
+
+test('a copied text mentions nobody, and keeps its code and addresses', limit, async () => {
+  const secret = await privateRoom();
+  await as('Kari', `PUT /api/rooms/${room}/members/ola`);
+  const kept = ['~~not~~', '`npm i @ola/tea`', 'ola@tea.example', 'https://tea.example/@ola'];
+  const code = '```\n@all\n  run()\n```';
+  for (const [text, parts] of [
+    [`@maja ＠ola **@all** (@here)\n${kept.join(' ')}\n${code}\n- @channel`, [...kept, code]],
+    ['``a` @ola `b`` and `@all`', []],
+  ]) {
+    const { number } = await write(secret, text);
+    await open(secret);
+    await forward(`#m-${number}`);
+    await page.keyboard.type(room);
+    for (const key of ['Tab', 'Tab', 'Space']) await page.keyboard.press(key);
+    await page.getByText('Everybody there will be able to read the text.').waitFor();
+    await page.keyboard.press('Enter');
+    await until('the draft', async () => (await tab.text).startsWith('> Kari wrote:\n> '));
+    await sendDraft();
+    const copy = await until('the copy', async () =>
+      (await stored(room)).find(one => one.text.endsWith(`/${number}`)),
+    );
+    for (const part of parts) assert.ok(copy.text.includes(part), `${part} in ${copy.text}`);
+    assert.doesNotMatch(copy.text, /Salaries/i);
+    assert.deepEqual(copy.mentions ?? [], []);
+    await page.locator(`#m-${copy.number}`).waitFor();
+    assert.equal(await page.locator('#messages .mention').count(), 0);
+  }
+});
+
+test('an unknown name or a removed message forwards nothing', limit, async () => {
+  const { number } = await write(room, 'Oops');
+  await open(room);
+  await forward(`#m-${number}`);
+  await page.keyboard.type('nowhere\n');
+  await page.getByText('Nothing with that name was found').waitFor();
+  await as('Kari', `DELETE /api/rooms/${room}/messages/${number}`);
+  await page.locator('.gone').waitFor();
+  await page.getByRole('combobox', { name: 'Forward' }).fill(room);
+  await page.keyboard.press('Enter');
+  await page.getByText('This message has been removed.').waitFor();
+  assert.equal(await tab.text, '');
+});
+
+test("a room's menu lists its files, and no others", limit, async () => {
+  const secret = await privateRoom();
+  await writeWithFile(room, 'Elsewhere', 'other.pdf');
+  await write(secret, 'Only text');
+  await writeWithFile(secret, 'Numbers', 'budget.pdf');
+  await open(secret);
+  await page.press('#menu-button', 'Enter');
+  await page.getByRole('link', { name: 'Files' }).press('Enter');
+  await page.locator('#found').getByText('budget.pdf').waitFor();
+  assert.doesNotMatch(await page.innerText('#found'), /other\.pdf|Only text/);
+});
+
+test('a bad ui.call_url gets an error that names the cause', limit, async () => {
+  for (const [url, error] of [
+    ['meet.example/{id}', /must be a URL with \{id\} after its host/],
+    ['ftp://meet.example/{id}', /must be a URL/],
+    ['https://meet.example/room', /must be a URL/],
+    ['https://{id}.meet.example/', /must be a URL/],
+    ['https://me:word@meet.example/{id}', /must be a URL/],
+    ['https://meet.example/{room}-{id}', /only one placeholder/],
+    ['https://meet.example/our team/{id}', /one link/],
+    ['https://meet.example/{id}.', /one link/],
+    [`https://meet.example/{id}${'a'.repeat(300)}`, /too long/],
+  ]) {
+    const body = { 'ui.call_url': url };
+    const { status, value } = await ask(node, 'PATCH /api/cluster/settings', cluster.token(), body);
+    assert.equal(status, 422, url);
+    assert.match(value.message, error);
+  }
+});
+
+test('open pages offer calls while ui.call_url is set, each with a new link', limit, async () => {
+  const button = page.getByRole('button', { name: 'Start a call' });
+  await open(room);
+  assert.equal(await button.count(), 0);
+  await page.keyboard.type('/call the budget\n');
+  await page.getByText('This chat has no command /call.').waitFor();
+  await page.keyboard.press('Escape');
+
+  await setCalls(`${serviceUrl}/tea-{id}?a=1&b=2#video=off`);
+  await button.press('Enter');
+  await page.getByText('Start a call?').waitFor();
+  await tab.accessible('the question');
+  await page.keyboard.press('Escape');
+  await button.press('Enter');
+  const first = await joinCall();
+  assert.match(first, /\/tea-[\da-f]{32}\?a=1&b=2#video=off$/);
+  assert.equal(await page.locator('#messages a[rel~=ugc]').getAttribute('href'), first);
+  await tab.box.press('Enter'); // the command is still the draft
+  const second = await joinCall();
+  assert.notEqual(second, first);
+  await becomes(
+    async () => (await stored(room)).map(one => one.text),
+    [`📞 Join the call: ${first}`, `📞 Join the call: ${second}\nthe budget`],
+  );
+  assert.equal(await tab.text, '');
+  assert.equal(visits[0].headers.referer, undefined);
+
+  await open(`${room}/thread/${(await newest(room)).number}`);
+  await page.locator('#reply').pressSequentially('/call\n');
+  await page
+    .locator('#replies')
+    .getByText(await joinCall())
+    .waitFor();
+  await setCalls(null);
+  await button.waitFor({ state: 'detached' });
+});
+
+test('a call whose script comes late does not start in another room', limit, async t => {
+  await setCalls(`${serviceUrl}/{id}`);
+  t.after(() => setCalls(null));
+  await open(await privateRoom());
+  let release;
+  const held = new Promise(resolve => {
+    release = resolve;
+  });
+  await page.route('**/rare_call.js*', async route => route.continue(await held));
+  await page.getByRole('button', { name: 'Start a call' }).waitFor();
+  await page.keyboard.type('/call the layoffs\n');
+  await page.click(`#side a[href="/${room}"]`);
+  await page.locator(`#compose-form[action="/${room}"]`).waitFor();
+  release();
+  await page.locator('html:not(.waits)').waitFor();
+  assert.deepEqual(await page.locator('dialog blockquote').allTextContents(), []);
+  await page.goBack();
+  await becomes(() => tab.text, '/call the layoffs');
+});
+
+test('on a phone the name of a room is whole, and text gets the full width', limit, async () => {
+  await setCalls(`${serviceUrl}/{id}`);
+  await addRooms(cluster, 'Kari', ['customer-globex']);
+  await page.setViewportSize({ width: 390, height: 800 });
+  await open('customer-globex');
+  await as('Ola', `POST /api/rooms/${room}/messages`, { text: '@kari' });
+  await page.locator('.back .badge').waitFor();
+  assert.ok(await page.locator('h1 .name').evaluate(one => one.scrollWidth <= one.clientWidth));
+  await tab.box.fill('Hello');
+  assert.ok((await tab.box.boundingBox()).width > 340);
+  await page.click('#menu-button');
+  for (const name of ['Members', 'Files', 'Pinned messages', 'Search in this room'])
+    await page.locator('#menu').getByRole('link', { name }).waitFor();
+  await tab.accessible('the menu');
+  await page.getByRole('button', { name: 'Start a call' }).click();
+  await tab.sees(`📞 Join the call: ${await joinCall()}`);
+  assert.equal(await page.isVisible('#menu'), false);
+  await setCalls(null);
+});
+
+test('a chat without accounts has forwarding, files and calls', limit, async t => {
+  const other = await Cluster.start({ nodes: 1, options: ['--ui-call-url', `${serviceUrl}/{id}`] });
+  const [{ url }] = other.nodes;
+  const visitor = await browser.visit(url, '/garden', { name: 'Alice' });
+  t.after(() => visitor.context.close().then(() => other.down()));
+  await visitor.page.getByRole('button', { name: 'Start a call' }).click();
+  const call = await joinCall(visitor);
+  await forward('#messages > li', visitor.page);
+  await visitor.page.keyboard.type('garden\n');
+  await until('the draft', () => visitor.text);
+  await sendDraft(visitor);
+  await visitor.page.locator('.linked', { hasText: call }).waitFor();
+  // The README's second person uses the other name of the machine.
+  await visitor.open(`${url.replace('127.0.0.1', 'localhost')}/garden`);
+  await visitor.page.locator('.linked', { hasText: call }).waitFor();
+  await visitor.page.getByRole('button', { name: 'Room menu' }).click();
+  await visitor.page.getByRole('link', { name: 'Files' }).click();
+  assert.equal(await visitor.page.inputValue('#q'), 'has:file');
+});

@@ -1,0 +1,184 @@
+// Scheduled backups: skipped rounds, files in place, a container's loop, and the newest backup.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { test } from 'node:test';
+import { BackupServer, filesBelow, setAge } from '../../lib/backup_server.mjs';
+import { program } from '../../lib/cluster.mjs';
+import { PIECE, sendFiles } from '../../lib/files.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+const inPlace = {
+  LIVETEA_BACKUP_FILES: 'in_place',
+  LIVETEA_BACKUP_COMMAND: 'ls "$BACKUP_FILES" && touch files-copied',
+};
+const nightly = ['nightly-backup'];
+
+const todays = server => filesBelow(server.backups).find(file => /\/\w{3}\.bak$/.test(file));
+const reports = (server, check, value) =>
+  until(
+    `${check} is ${value}`,
+    async () => (await server.node.metric(`livetea_problem{check="${check}"}`)) === value,
+    20_000,
+  );
+
+test('a round is skipped only if a good one has saved everything lately', limit, async t => {
+  const server = await BackupServer.start(t);
+  server.env.LIVETEA_BACKUP_COMMAND = 'printf $BACKUP_PRUNE; test ! -e ../broken';
+  const round = (code = 0) => {
+    server.makeDue();
+    return server.run(code, nightly);
+  };
+  server.env.LIVETEA_BACKUP_EVERY = '15m';
+  await server.node.say('lobby', 'one');
+  assert.equal(await server.run(0, nightly), 'yes');
+  assert.match(await round(), /^[^:]+: skipped/);
+  await server.node.say('lobby', 'two');
+  assert.equal(await round(), 'no');
+  setAge(`${server.backups}/.last-round`, 61);
+  assert.equal(await round(), 'no', 'read markers are saved every hour');
+  setAge(`${server.backups}/.last-round`, 24 * 60);
+  assert.equal(await round(), 'yes');
+  assert.equal(await server.run(0, nightly), 'yes', 'by hand');
+
+  fs.writeFileSync(server.at('broken'), '');
+  await server.node.say('lobby', 'three');
+  for (let i = 0; i < 2; i++) assert.match(await round(1), /backup\.command exited with 1/);
+  fs.rmSync(server.at('broken'));
+  assert.equal(await round(), 'yes');
+  assert.deepEqual(
+    filesBelow(server.backups).filter(file => file.includes('.bak')),
+    [todays(server)],
+  );
+
+  await server.node.stop();
+  await round(1);
+  fs.writeFileSync(`${server.node.dataDir}/clock`, `${Date.now() - 3 * 86_400_000} 0 0\n`);
+  await server.node.start().ready();
+  assert.equal(await round(), 'no', 'after a pause, the command runs but must not prune');
+});
+
+test('backup.every sets the age at which the node complains', limit, async t => {
+  const server = await BackupServer.start(t);
+  await server.run(0, nightly, { LIVETEA_BACKUP_EVERY: '15m' });
+  setAge(`${server.node.dataDir}/check-backup`, 46);
+  await reports(server, 'backup_old', 1);
+  assert.match(await server.run(1, ['status']), /backup is overdue/);
+  setAge(`${server.node.dataDir}/check-backup`, 40);
+  await reports(server, 'backup_old', 0);
+});
+
+test('files in place: older backups keep their copies until they are gone', limit, async t => {
+  const server = await BackupServer.start(t);
+  const older = `${server.backups}/older.bak`;
+  const copies = () => filesBelow(`${server.backups}/files`).length;
+  let count = 0;
+  const restore = (code, ...args) =>
+    server.run(code, ['restore', ...args, '--data-dir', server.at(`trial-${++count}`)]);
+  await sendFiles(server.node, 'lobby', { large: randomBytes(PIECE + 7), empty: '' });
+  assert.match(
+    await server.run(1, nightly, { LIVETEA_BACKUP_FILES: 'in_place' }),
+    /needs a backup\.command/,
+  );
+  fs.renameSync(todays(server), older);
+  await sendFiles(server.node, 'lobby', { later: 'sent later' });
+  await server.run(0, nightly, inPlace);
+  assert.equal(copies(), 2);
+  assert.match(await restore(0, older), /Checked 2 files/);
+  fs.rmSync(older);
+  await server.run(0, nightly, inPlace);
+  assert.equal(copies(), 0);
+  assert.match(await restore(3, server.backups), /3 of 3 files cannot be used.*--files/);
+  assert.match(await restore(0, server.backups, '--files', server.files), /Checked 3 files/);
+
+  // This stands for the folder of a node that has not fetched the last file yet.
+  const behind = server.at('behind');
+  fs.cpSync(server.files, behind, { recursive: true });
+  const later = filesBelow(behind).filter(file => fs.readFileSync(file).includes('sent later'));
+  for (const file of later) fs.truncateSync(file, 12);
+  assert.match(await restore(3, server.backups, '--files', behind), /later.*damaged/);
+  for (const file of later) fs.rmSync(file);
+  assert.match(await restore(3, server.backups, '--files', behind), /removed after the backup/);
+  assert.match(await restore(0, server.backups, '--files', behind, '--without-files'), /lost: 1/);
+  await server.run(0, nightly, { ...inPlace, LIVETEA_FILES_DIR: behind });
+  assert.equal(copies(), 1);
+  assert.match(await restore(0, server.backups, '--files', behind), /Checked 3 files/);
+
+  await server.run(0, nightly);
+  assert.match(await restore(0, server.backups), /Checked 3 files/);
+});
+
+test('files in place: a command that copies only the backups has failed', limit, async t => {
+  const server = await BackupServer.start(t);
+  const round = (code, command) =>
+    server.run(code, nightly, { ...inPlace, LIVETEA_BACKUP_COMMAND: command });
+  await sendFiles(server.node, 'lobby', { plan: 'the plan' });
+  await round(1, 'touch files-copied; false');
+  assert.match(await round(1, 'cp -r . ../away'), /must also copy \$BACKUP_FILES/);
+  await reports(server, 'copy_failed', 1);
+});
+
+test('files in place: the folder of another chat restores nothing', limit, async t => {
+  const server = await BackupServer.start(t);
+  const { node } = server;
+  await sendFiles(node, 'lobby', { one: 'one', two: 'two' });
+  await server.run(0, nightly, inPlace);
+  await node.stop();
+  fs.rmSync(node.dataDir, { recursive: true });
+  await sendFiles(await node.start().ready(), 'lobby', { other: 'other' });
+  const restore = [
+    'restore',
+    server.backups,
+    '--files',
+    server.files,
+    '--data-dir',
+    server.at('b'),
+  ];
+  assert.match(await server.run(3, restore), /2 of 2 files cannot be used/);
+  await server.run(0, [...restore, '--without-files']);
+});
+
+test('--every waits for its node, retries, and stops its command at SIGTERM', limit, async t => {
+  const server = await BackupServer.start(t);
+  const command = `test -e ../failed || { touch ../failed; exit 1; }
+    trap 'touch ../interrupted' INT; touch ../runs; while sleep 0.1; do :; done`;
+  await server.node.stop();
+  const env = { ...server.env, LIVETEA_BACKUP_COMMAND: command.replace('\n', ';') };
+  const loop = spawn(program, [...nightly, '--every', '24h'], { env, stdio: 'ignore' });
+  t.after(() => loop.kill());
+  await server.node.start().ready();
+  await until('it tries again', () => fs.existsSync(server.at('runs')), 30_000);
+  loop.kill();
+  assert.deepEqual(await once(loop, 'exit'), [0, null]);
+  assert.ok(fs.existsSync(server.at('interrupted')));
+});
+
+test("a folder means its newest backup, unless that is a new chat's", limit, async t => {
+  const server = await BackupServer.start(t);
+  const { node, backups } = server;
+  assert.match(await server.run(1, ['restore', server.cluster.dir]), /has no \.bak file/);
+  await node.say('lobby', 'one');
+  await server.run(0, nightly);
+  fs.renameSync(todays(server), `${backups}/older.bak`);
+  await sendFiles(node, 'lobby', { kept: 'kept' });
+  await server.run(0, nightly);
+  setAge(todays(server), 60);
+  const other = { LIVETEA_NODE_DATA_DIR: server.at('other'), LIVETEA_NODE_NAME: 'other' };
+  assert.match(
+    await server.run(0, ['restore', backups], other),
+    /Checked 1 file.*one node, other/s,
+  );
+
+  await node.stop();
+  fs.rmSync(node.dataDir, { recursive: true });
+  await node.start().ready();
+  await server.run(0, nightly);
+  const trial = ['--data-dir', server.at('trial')];
+  const [, file] = /but (\S+) has more events/.exec(
+    await server.run(1, ['restore', backups, ...trial]),
+  );
+  assert.match(await server.run(0, ['restore', file, ...trial]), /Checked 1 file/);
+});

@@ -1,0 +1,165 @@
+// Makes the pictures in docs/ on real clusters:
+//
+//     node tests/e2e/pages/readme_picture.mjs           # the README's: room, phone and failover.png
+//     node tests/e2e/pages/readme_picture.mjs --manual  # the manual's: chat-*.png
+//
+// They need Debian's fonts-inter and fonts-noto-color-emoji.
+import fs from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { Browser } from '../../lib/browser.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
+import { readUpTo } from '../../lib/read_positions.mjs';
+import { startCompany } from '../../lib/tea_company.mjs';
+import { pause, until } from '../../lib/wait.mjs';
+
+const { manual } = parseArgs({ options: { manual: { type: 'boolean' } } }).values;
+const docs = fileURLToPath(new URL('../../../docs', import.meta.url));
+// At these heights no line of text is cut off at the top.
+const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 656 };
+// Those heights need the line between two days, so the browser's zone is one in which it is 9 am.
+const hoursWest = (new Date().getUTCHours() + 3) % 24 - 12;
+const timezoneId = `Etc/GMT${hoursWest < 0 ? '' : '+'}${hoursWest}`;
+// Only the whole browser offers notifications, which the picture of the bell shows.
+const company = await startCompany(), browser = await Browser.start({ isWhole: manual });
+const room = `${company.node.url}/launch`, thread = `${room}/thread/${company.thread}`;
+
+/* Scrolls to the room's end and waits until that counts as read. */
+async function read(tab) {
+  const { id: person } = await company.ask('kari', 'GET /api/me');
+  const { messages } = await company.ask('kari', 'GET /api/rooms/launch/messages');
+  await tab.open(room);
+  await until('the room is read', async () => {
+    await tab.page.evaluate(() => { document.getElementById('log').scrollTop = 0; });
+    return readUpTo(company.node, { person, room: 'launch' }) >= messages.at(-1).seq;
+  }, 30_000);
+}
+
+async function makeDesktop() {
+  const kari = await company.signIn(browser, 'kari', { timezoneId, viewport: desk, deviceScaleFactor: 1.25 });
+  await read(kari);
+  await kari.open(thread);
+  await kari.page.locator('#reply').fill('Lovely, thank you');
+  await kari.page.getByRole('link', { name: /Mei Chen ?, online/ }).waitFor();
+  await kari.page.screenshot({ path: path.join(docs, 'room.png') });
+}
+
+async function makePhones() {
+  const kari = await company.signIn(browser, 'kari', { timezoneId, viewport: phone, hasTouch: true, isMobile: true }), screens = [];
+  // Otherwise the button "More unread below" would cover a room.
+  await company.say('kari', 'lobby', 'Good morning!');
+  for (const [url, colorScheme] of [[company.node.url, 'light'], [room, 'light'], [thread, 'dark']]) {
+    await kari.page.emulateMedia({ colorScheme });
+    await kari.open(url);
+    await kari.drawn();
+    screens.push(`<img src="data:image/png;base64,${(await kari.page.screenshot()).toString('base64')}">`);
+  }
+  const { page } = await browser.tab({ viewport: { width: 1400, height: 800 } });
+  await page.setContent(`<style>body { margin: 0 } div { display: flex; gap: 32px; width: fit-content; padding: 4px }
+    img { width: ${phone.width}px; border-radius: 20px; box-shadow: 0 0 0 2px #8f8775 }</style><div>${screens.join('')}</div>`);
+  await page.locator('div').screenshot({ path: path.join(docs, 'phone.png'), omitBackground: true });
+}
+
+/* People write for a minute, which fills the charts. Then the leader is killed. */
+async function makeFailover() {
+  const cluster = await Cluster.start({ options: ['--chat-rate', '0'] });
+  const leader = await cluster.leader(), [node] = await cluster.followers();
+  const tab = await browser.tab({ viewport: { width: 1280, height: 1045 } });
+  const write = async ms => {
+    for (const end = Date.now() + ms; Date.now() < end; await pause(200 * Math.random()))
+      await node.say('lobby', 'More tea?');
+  };
+  try {
+    await tab.open(`${node.url}/-/cluster`);
+    await write(55_000);
+    await Promise.all([leader.kill(), write(5000)]);
+    await tab.page.screenshot({ path: path.join(docs, 'failover.png') });
+  } finally {
+    await tab.page.close();
+    await cluster.down();
+  }
+}
+
+const around = { sides: 8, above: 8 }, last = '#messages > :last-child';
+
+/* Saves the smallest rectangle that has all these elements, with margins in pixels. */
+async function crop(tab, name, selectors, { sides = 0, above = 0, below = 8 } = {}) {
+  for (const selector of selectors) await tab.page.locator(selector).waitFor();
+  await tab.drawn();
+  const boxes = await Promise.all(selectors.map(one => tab.page.locator(one).boundingBox()));
+  const x = Math.min(...boxes.map(box => box.x)) - sides;
+  const y = Math.min(...boxes.map(box => box.y)) - above;
+  const width = Math.max(...boxes.map(box => box.x + box.width)) + sides - x;
+  const height = Math.max(...boxes.map(box => box.y + box.height)) + below - y;
+  const file = path.join(docs, `chat-${name}.png`);
+  await tab.page.screenshot({ path: file, clip: { x, y, width, height } });
+}
+
+/* The room is empty, so that no half-covered text shows behind the menus. */
+async function cropMenus(tab) {
+  const { page } = tab;
+  await tab.open(`${company.node.url}/tasting`);
+  await page.getByRole('button', { name: 'Not now' }).click();
+  await page.click('#menu-button');
+  await crop(tab, 'room-menu', ['.head', '#menu']);
+  await page.keyboard.press('Escape');
+  await page.click('#bell-button');
+  await crop(tab, 'bell', ['#bell-button', '#bell', '#bell-device button'], around);
+  await page.keyboard.press('Escape');
+}
+
+async function cropActions(tab) {
+  for (const [who, text] of [['ola', 'Hello!'], ['tariq', 'Good morning!'],
+    ['mei', 'The kettle is on.'], ['maja', 'Any news of the gift boxes?'],
+    ['tariq', 'They left on Monday.'], ['mei', 'The labels are ready.\nI printed 500.'],
+    ['ola', 'There is a van outside.'], ['kari', 'The boxes have arrived.']])
+    await company.say(who, 'shop', text);
+  await tab.open(`${company.node.url}/shop`);
+  await tab.page.hover(last);
+  await tab.page.getByRole('button', { name: 'More actions' }).click();
+  await crop(tab, 'actions', ['#messages > :nth-child(2)', last, '.sheet']);
+  await tab.page.keyboard.press('Escape');
+}
+
+/* Sends the first example of markup.md. */
+async function cropMarkup(tab) {
+  const page = fs.readFileSync(path.join(docs, 'markup.md'), 'utf8');
+  await company.say('ola', 'random', 'When do we open?'); // gets the date and the "New" line
+  await company.say('maja', 'random', /^````text\n(.*?)\n````$/ms.exec(page)[1]);
+  await tab.open(`${company.node.url}/random`);
+  await tab.page.mouse.move(0, 0);
+  await crop(tab, 'markup', [last]);
+}
+
+/* The sidebar gets each sign that rooms.md explains. */
+async function cropSidebar(tab) {
+  await tab.open(`${company.node.url}/random`);
+  await tab.page.click('#menu-button');
+  await tab.page.getByRole('button', { name: 'Mute', exact: true }).click();
+  await tab.page.locator('[name=muted][aria-pressed=true]').waitFor({ state: 'attached' });
+  await tab.open(`${company.node.url}/shop`);
+  await tab.page.fill('#compose', 'Who unpacks them?');
+  await read(tab);
+  await crop(tab, 'sidebar', ['.side .find', '.side section:last-of-type'], around);
+}
+
+async function makeManual() {
+  const kari = await company.signIn(browser, 'kari', { timezoneId, viewport: { width: 860, height: 768 } });
+  await cropMenus(kari);
+  await cropActions(kari);
+  await cropMarkup(kari);
+  await cropSidebar(kari);
+  await kari.page.setViewportSize(desk);
+  await kari.open(thread);
+  await crop(kari, 'thread', ['#panel header', '#panel .composer']);
+}
+
+try {
+  if (!manual) await makeFailover();
+  for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
+  for (const make of manual ? [makeManual] : [makeDesktop, makePhones]) await make();
+} finally {
+  await browser.stop();
+  await company.cluster.down();
+}

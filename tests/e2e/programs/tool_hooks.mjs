@@ -1,0 +1,220 @@
+// The webhooks of GitHub and Sentry, and other JSON without a text, become one message each.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { post } from '../../lib/http.mjs';
+import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+let cluster, node, kari, token;
+
+before(async () => {
+  cluster = await startTeam({ nodes: 1 });
+  [node] = cluster.nodes;
+  kari = await addPerson(cluster, 'kari', { role: 'admin' });
+  ({ token } = await must(node, 'POST /api/bots', kari, { name: 'tools' }));
+  for (const name of ['dev', 'quiet']) await must(node, 'POST /api/rooms', kari, { name });
+}, limit);
+after(() => cluster?.down(), limit);
+
+const withoutJoiners = text => text.replaceAll(/\u2060|\u034f/g, '');
+const messages = async room =>
+  (await must(node, `GET /api/rooms/${room}/messages?limit=500`, kari)).messages;
+
+/* Resolves to the text of the one message that the payload makes. */
+async function hook(payload, headers = {}, room = 'dev') {
+  const earlier = (await messages(room)).length;
+  const json = JSON.stringify(payload);
+  const body = headers['content-type'] ? String(new URLSearchParams({ payload: json })) : json;
+  const { status, text } = await post(`${node.url}/api/hooks/${room}/${token}`, body, {
+    'content-type': 'application/json',
+    ...headers,
+  });
+  assert.deepEqual([status, text], [200, 'ok']);
+  await until('the message can be read', async () => (await messages(room)).length > earlier);
+  const added = (await messages(room)).slice(earlier);
+  assert.equal(added.length, 1);
+  return withoutJoiners(added[0].text);
+}
+
+const site = 'https://git.example/acme/tea';
+const common = {
+  repository: { name: 'tea', full_name: 'acme/tea', html_url: site, description: 'x'.repeat(9000) },
+  sender: { login: 'ola', html_url: 'https://git.example/ola' },
+};
+const github = (event, payload, headers, room) =>
+  hook({ ...payload, ...common }, { 'X-GitHub-Event': event, ...headers }, room);
+const issue = { number: 7, title: 'Warm the cup', html_url: `${site}/7` };
+const comment = { body: 'Yes,\r\n\r\nplease', html_url: `${site}/7#c` };
+const push = {
+  ref: 'refs/heads/new_tins',
+  deleted: false,
+  forced: false,
+  compare: `${site}/diff`,
+  commits: [{}],
+  head_commit: { message: 'Boil first\n\nIt tastes better.' },
+};
+
+test("GitHub's events say who did what, in both content types", limit, async () => {
+  const toIssue = `[**#7 Warm the cup**](${site}/7)`;
+  const toComment = `[**#7 Warm the cup**](${site}/7#c)\n> Yes, please`;
+  const toCommit = `[**Boil first**](${site}/diff)`;
+  const toRun = `[**CI: main**](${site}/run)`;
+  const pull = (action, merged) => ['pull_request', { action, pull_request: { ...issue, merged } }];
+  const review = state => [
+    'pull_request_review',
+    { action: 'submitted', review: { ...comment, state }, pull_request: issue },
+  ];
+  const run = conclusion => [
+    'workflow_run',
+    {
+      action: 'completed',
+      workflow: { name: 'CI', html_url: `${site}/ci.yml` },
+      workflow_run: { name: 'CI', head_branch: 'main', conclusion, html_url: `${site}/run` },
+    },
+  ];
+  const cases = [
+    [
+      'ping',
+      { hook: { config: { url: token } } },
+      'GitHub is connected.',
+      `[**acme/tea**](${site})`,
+    ],
+    ['push', push, 'ola pushed to `new_tins` in acme/tea', toCommit],
+    [
+      'push',
+      { ...push, commits: [{}, {}] },
+      'ola pushed 2 commits to `new_tins` in acme/tea',
+      toCommit,
+    ],
+    ['push', { ...push, forced: true }, 'ola force-pushed to `new_tins` in acme/tea', toCommit],
+    ['push', { ...push, ref: 'refs/tags/v1' }, 'ola pushed the tag `v1` in acme/tea', toCommit],
+    ['push', { ...push, deleted: true }, 'ola deleted `new_tins` in acme/tea', site],
+    [...pull('opened', false), 'ola opened a pull request in acme/tea', toIssue],
+    [...pull('closed', false), 'ola closed a pull request in acme/tea', toIssue],
+    [...pull('closed', true), '🟣 ola merged a pull request in acme/tea', toIssue],
+    [...pull('synchronize', false), 'ola pushed to a pull request in acme/tea', toIssue],
+    [
+      ...pull('labeled', true),
+      'pull request by ola in acme/tea: labeled',
+      toIssue.replace('#7 ', ''),
+    ],
+    [
+      ...review('changes_requested'),
+      'ola reviewed a pull request in acme/tea: changes requested',
+      toComment,
+    ],
+    ['issues', { action: 'opened', issue }, 'ola opened an issue in acme/tea', toIssue],
+    [
+      'issue_comment',
+      { action: 'created', issue, comment },
+      'ola commented in acme/tea',
+      toComment,
+    ],
+    [
+      'release',
+      { action: 'published', release: { name: null, tag_name: 'v1', html_url: `${site}/v1` } },
+      'ola published a release in acme/tea',
+      `[**v1**](${site}/v1)`,
+    ],
+    [...run('success'), '🟢 A run by ola passed in acme/tea', toRun],
+    [...run('failure'), '🔴 A run by ola failed in acme/tea', toRun],
+    [...run('cancelled'), 'A run by ola in acme/tea: cancelled', toRun],
+    ['tea_party', { action: 'held' }, 'tea party by ola in acme/tea: held', `[**tea**](${site})`],
+  ];
+  for (const [event, payload, ...lines] of cases)
+    for (const headers of [{}, { 'content-type': 'application/x-www-form-urlencoded' }])
+      assert.equal(await github(event, payload, headers), lines.join('\n'));
+});
+
+test("Sentry's alerts have a title and a link, and no variables", limit, async () => {
+  const url = 'https://sentry.example/1';
+  const event = {
+    event_id: 'e1',
+    title: 'KeyError: cup',
+    culprit: 'pour',
+    web_url: url,
+    stacktrace: { frames: [{ vars: { password: 'secret' } }] },
+  };
+  const rest = `\n[**KeyError: cup**](${url})\n> pour`;
+  assert.equal(
+    await hook({ project_name: 'shop', message: '', culprit: 'pour', url, event }),
+    `🔴 Sentry alert in shop${rest}`,
+  );
+  const metric = { description_title: event.title, description_text: 'pour', web_url: url };
+  for (const [resource, action, data, headline] of [
+    ['event_alert', 'triggered', { event, triggered_rule: 'New' }, '🔴 Sentry alert: New'],
+    ['event_alert', 'triggered', { event }, 'Sentry event alert triggered by Ola'],
+    ['metric_alert', 'critical', metric, 'Sentry metric alert: critical'],
+    ['issue', 'resolved', { issue: event }, 'Sentry issue resolved by Ola'],
+    ['error', 'created', { error: event }, 'Sentry error created by Ola'],
+  ]) {
+    const payload = { action, actor: { name: 'Ola' }, data };
+    assert.equal(await hook(payload, { 'Sentry-Hook-Resource': resource }), headline + rest);
+  }
+  assert.equal(await hook({ event }, { 'Sentry-Hook-Resource': 'novelty' }), 'Sentry novelty');
+});
+
+test("strangers' words stay text", limit, async () => {
+  const texts = [
+    '@all @kari ＠kari @\x01here <!channel> #dev',
+    'a** *b* _c_ ~~d~~ ***e',
+    '` @all `` @kari `\x7f``\n@all ```',
+    'a](https://evil.example) [b](HTTP://evil.example) <https://evil.example|c>',
+    'www.evil.example a@evil.example mailto:a@evil.example',
+    'w\x01ww\x01.evil.example \x01_a_',
+    '- a\n> b\n1. c',
+  ];
+  for (const text of texts) {
+    const payload = {
+      action: 'created',
+      issue: { ...issue, title: text },
+      comment: { body: text, html_url: `${site}/) @all` },
+    };
+    await github('issue_comment', payload, {}, 'quiet');
+    await github('push', { ...push, ref: text, head_commit: { message: text } }, {}, 'quiet');
+    await hook({ username: '@all', note: text }, {}, 'quiet');
+  }
+  await hook({ note: ' @all'.repeat(2000) }, {}, 'quiet');
+  const { html } = await (await new Guest(node).signIn('kari')).open('/quiet');
+  const shown = withoutJoiners(html.slice(html.indexOf('ola commented'), html.indexOf('was cut')));
+  assert.ok(shown.includes(`<strong>#7 ${texts[1]}</strong>`));
+  assert.doesNotMatch(shown, /class="mention|href="[^"]*(evil|\/dev)|<(em|del|s|ul|ol)[ >]/);
+  await hook({ text: '@kari' }, {}, 'quiet');
+  const mentions = async () =>
+    (await must(node, 'GET /api/me/unread', kari)).rooms.find(one => one.room === 'quiet')
+      ?.mentions;
+  await until('the real mention counts', mentions);
+  assert.equal(await mentions(), 1);
+});
+
+test('names can be copied and found', limit, async () => {
+  const ref = 'deps/@types/_new.js#12';
+  const words = ['fix_login', 'view.js', 'std::sort', '__init__', '#34', 'a@b.example'];
+  await github('push', { ...push, ref, head_commit: { message: words.join(' ') } });
+  const { text } = (await messages('dev')).at(-1);
+  const search = word => must(node, `GET /api/search?q=${encodeURIComponent(word)}`, kari);
+  for (const word of words)
+    await until(`${word} is found`, async () => (await search(word)).results.length === 1);
+  for (const name of [ref, 'fix_login view.js']) assert.ok(text.includes(name), name);
+});
+
+test('long values are cut, and only web addresses become links', limit, async () => {
+  const long = { ...issue, title: 'ø'.repeat(9000), html_url: 'javascript:a()' };
+  const text = await github('issues', { action: 'opened', issue: long });
+  assert.equal(text.split('\n')[1], `**#7 ${'ø'.repeat(200)}…**`);
+});
+
+test('look-alikes keep their content, and a text wins', limit, async () => {
+  const payload = { action: 'opened', issue, sender: common.sender, url: site, event: 'up' };
+  for (const headers of [{}, { 'X-GitHub-Event': 'issues', 'X-Gitea-Event': 'issues' }])
+    assert.equal(await hook(payload, headers), `\`\`\`\n${JSON.stringify(payload)}\n\`\`\``);
+  assert.equal(await github('push', { ...push, text: '*Pushed*' }), '**Pushed**');
+});
+
+test('other JSON is one message, which says if it was cut', limit, async () => {
+  const fits = '茶'.repeat(4000 - '```\n[""]\n```'.length);
+  assert.equal(await hook([fits]), `\`\`\`\n["${fits}"]\n\`\`\``);
+  assert.match(await hook([`${fits}茶`]), /^```\n\["茶{3900,}\n```\n\(.* it was cut\.\)$/);
+  assert.equal(await hook({ token: 'secret', text: '' }), '```\n{"text":""}\n```');
+});

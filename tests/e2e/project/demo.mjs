@@ -1,0 +1,135 @@
+// scripts/demo shows each kind of failure, and says what it did to writes.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import net from 'node:net';
+import path from 'node:path';
+import { after, afterEach, before, test } from 'node:test';
+import { top } from '../../lib/cluster.mjs';
+import { demoEnv } from '../../lib/demo.mjs';
+import { json, postJson, request } from '../../lib/http.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(60_000) };
+const stopped = /^Writes stopped for \d+ ms\. tea-(\d) was elected for term \d+ \(.*elected after/m;
+let env;
+
+const run = (...args) => new Promise(resolve => {
+  execFile(path.join(top, 'scripts/demo'), args.map(String), { env },
+    (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
+});
+
+async function demo(...args) {
+  const { code, out, err } = await run(...args);
+  assert.equal(code, 0, out + err);
+  return out;
+}
+
+const url = n => `http://127.0.0.1:${env.DEMO_HTTP_BASE + n}`;
+const status = async n => (await json(`${url(n)}/status`)).value;
+const others = n => [1, 2, 3].filter(one => one !== n);
+const writes = n => until(`tea-${n} accepts a message`, async () =>
+  (await postJson(`${url(n)}/api/rooms/lobby/messages`, { sender: `at ${n}`, text: 'hi' })).status === 201);
+const leader = () => until('all nodes are well and agree', async () => {
+  const all = (await Promise.all([1, 2, 3].map(status))).map(one => one.cluster);
+  const agree = all.every(one => one.health === 'ok' && one.leader === all[0].leader);
+  return agree && Number(all[0].leader.slice('tea-'.length));
+}, 20_000);
+
+before(async () => {
+  env = await demoEnv();
+  await demo('up');
+}, limit);
+afterEach(() => demo('heal'), limit);
+after(() => demo('down', '--wipe'), limit);
+
+test('kill: the port of the dead node refuses connections', limit, async () => {
+  const old = await leader(), said = await demo('kill', 'leader');
+  assert.match(said, new RegExp(`^tea-${old} is dead. Bring it back: scripts/demo start ${old}\n`));
+  assert.match(said, stopped);
+  await writes(Number(stopped.exec(said)[1]));
+  const ended = await new Promise(resolve => {
+    const socket = net.connect(env.DEMO_CLUSTER_BASE + old, '127.0.0.1');
+    socket.on('error', ({ code }) => resolve(code)).on('connect', () => resolve(socket.destroy()));
+  });
+  assert.equal(ended, 'ECONNREFUSED');
+});
+
+test('freeze: without a quorum writes stop until heal', limit, async () => {
+  await leader();
+  const said = await demo('freeze', 'leader');
+  assert.match(said, stopped);
+  assert.match(await demo('pause', stopped.exec(said)[1]), /^Writes have stopped: no node/m);
+  assert.match(await demo('heal'), /^Writes (stopped for \d+ ms|go on)/m);
+  await writes(await leader());
+});
+
+test('"leader" during an election means its winner', limit, async () => {
+  const old = await leader();
+  process.kill(parseInt(fs.readFileSync(path.join(env.DEMO_RUN, `tea-${old}/pid`), 'utf8')), 'SIGSTOP');
+  assert.match(await demo('freeze', 'leader'), new RegExp(`^tea-[^${old}] is paused`));
+});
+
+test('cut: the leader loses all links, and catches up after heal', limit, async () => {
+  const old = await leader(), said = await demo('cut', 'leader');
+  assert.match(said, stopped);
+  await writes(others(old)[0]);
+  await until('it is alone', async () => (await status(old)).cluster.health === 'no_majority');
+  assert.equal((await run('status')).out.match(/^Cut: /gm).length, 2);
+  await demo('heal');
+  await writes(old);
+});
+
+test('cut: a follower loses all links, and writes go on', limit, async () => {
+  const old = await leader(), [follower] = others(old);
+  assert.match(await demo('cut', follower), /^Writes did not stop/m);
+  await writes(old);
+});
+
+test('cut: with one link missing, the node that reaches both takes over', limit, async () => {
+  const old = await leader(), [apart, between] = others(old);
+  assert.match(await demo('cut', 'leader', apart), new RegExp(`ms. tea-${between} took over`));
+  await writes(apart);
+  const { members } = await status(between);
+  assert.deepEqual(members[apart - 1].hears, [`tea-${between}`]);
+});
+
+for (const [command, n, cause, words] of [['wipe', 1, 'empty', 'lost its data'],
+  ['damage', 2, 'damaged', 'found damaged data']]) {
+  test(`${command}: the node heals, and every node tells of it`, limit, async () => {
+    await writes(await leader());
+    assert.match(await demo(command, n), new RegExp(`^Healing of tea-${n} \\(done\\): \\w`, 'm'));
+    await writes(n);
+    const isDone = one => one.cause === cause && one.step === 'done';
+    for (const asked of [1, 2, 3]) {
+      await until(`tea-${asked} shows it`, async () => {
+        const { members, events } = await status(asked);
+        const page = (await request(`${url(asked)}/-/cluster`)).text;
+        assert.ok(!page.includes('Was removed'));
+        return members[n - 1].healing.some(isDone) && events.some(isDone) &&
+          page.includes(`It ${words}, and works normally again<`);
+      });
+    }
+    const { text } = await request(`${url(n)}/metrics`);
+    assert.ok(text.includes(`livetea_healing{cause="${cause}",step="done"} 1\n`));
+    const outside = await request(`${url(n)}/status`, { headers: { 'x-forwarded-for': '::2' } });
+    assert.equal(JSON.parse(outside.text).members[n - 1].healing.find(isDone).detail, null);
+  });
+}
+
+test('wipe: nothing is deleted while another node is down', limit, async () => {
+  await demo('kill', 3);
+  assert.match((await run('wipe', 1)).err, /the cluster is not well/);
+  await writes(1);
+});
+
+test('wrong arguments cut nothing', limit, async () => {
+  for (const [args, code, words] of [[['cut'], 2, /which node/], [['cut', 1, 1], 1, /from itself/],
+    [['cut', 1, 4], 1, /no tea-4/], [['cut', 1, 2, 3], 2, /unknown argument/],
+    [['freeze', 'x'], 2, /which node/], [['heal', 1], 2, /unknown argument/]]) {
+    const ended = await run(...args);
+    assert.equal(ended.code, code, args.join(' '));
+    assert.match(ended.err, words);
+  }
+  assert.doesNotMatch((await run('status')).out, /^Cut: /m);
+});

@@ -1,0 +1,535 @@
+// Upgrades. This program continues the history of an earlier release: numbers and digests stay the
+// same, and used ids are known. It works beside nodes of release 0.2.0, and each node can go
+// back until `finish-upgrade`. It rejects data of a later release and explains why.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import http from 'node:http';
+import os from 'node:os';
+import path from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { commitOf, fileOf, hasCommit } from '../../../scripts/releases.mjs';
+import { Cluster, differences, program as thisProgram, run } from '../../lib/cluster.mjs';
+import { crc32c } from '../../lib/crc32c.mjs';
+import { download, PIECE, transfer } from '../../lib/files.mjs';
+import { NEWEST_FORMAT as newest, formatsFrom } from '../../lib/formats.mjs';
+import { postJson } from '../../lib/http.mjs';
+import { fixtures, fromRelease, historyOf, hooksOption, noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { PageWriters } from '../../lib/page_writers.mjs';
+import { askRoom, mustAskRoom, outputOf } from '../../lib/requests.mjs';
+import { Guest, ask, must as mustAsk, password, signIn } from '../../lib/team.mjs';
+import { editVersion } from '../../lib/version_file.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000) };
+const usual = () => ['--chat-rate', '0'];
+
+const old = programOf('0.2.0');
+const needsOld = { skip: old === null && noOldRelease };
+const OLD_FORMAT = 2; // the newest that release 0.2.0 reads
+
+const formatOf = node => Number(/^format (\d+)$/m.exec(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'))[1]);
+
+/* Waits until every node knows that all members read the newest data format. */
+async function allReadNewest(cluster) {
+  await until(`every node knows that all read format ${newest}`, async () =>
+    (await Promise.all(cluster.up.map(node => node.status()))).every(status => status.cluster.format_possible === newest));
+}
+
+/* Restarts a node with `program`; undefined is this release. */
+async function restart(node, program) {
+  assert.equal(await node.stop(), 0, node.logTail());
+  node.program = program;
+  await node.start().ready();
+}
+
+/* Returns the history after checking that all nodes have the same one. */
+async function sameHistory(cluster) {
+  const upTo = await cluster.level();
+  const all = Object.fromEntries(await Promise.all(cluster.nodes.map(async node => [node.name, await node.events({ upTo })])));
+  assert.deepEqual(differences(all), []);
+  return all['tea-1'];
+}
+
+// ---- data of earlier releases, with all nodes stopped ----
+
+const say = (node, { room, sender, text, id }) => node.say(room, text, { sender, id });
+
+/* The commands of the fixture's history (make.mjs). The history itself contains only hashes of ids
+ * that are not UUIDs. */
+const oldCommands = [
+  { number: 1, room: 'lobby', sender: 'Maja', text: 'Is there tea?', id: 'tea-question' },
+  { number: 2, room: 'lobby', sender: 'Kari', text: 'There is.', id: '0193a1b2-0000-7000-8000-000000000001' },
+  { number: 5, room: 'grønt rom', sender: 'Åse', text: 'Grønn te 🍵', id: 'grønn-1' },
+  { number: 22, room: 'lobby', sender: 'Per', text: 'I am late again', id: 'late again' },
+];
+
+async function goesOn(kind, format) {
+  const { cluster, history } = await fromRelease(format, kind, { options: usual() });
+  try {
+    for (const node of cluster.nodes) node.start();
+    await cluster.ready();
+    for (const node of cluster.nodes) assert.deepEqual(await node.events(), history, `${node.name} has another history than it had`);
+
+    for (const node of cluster.nodes) {
+      for (const { number, ...command } of oldCommands) {
+        const again = await say(node, command);
+        assert.equal(again.status, 201, again.text);
+        assert.equal(again.value.number, number);
+        const other = await say(node, { ...command, text: 'something else' });
+        assert.equal(other.status, 409, other.text);
+        assert.equal(other.value.error, 'id_used');
+      }
+    }
+    let number = history.length;
+    for (const node of cluster.nodes) {
+      const fresh = await say(node, { room: 'lobby', sender: 'Maja', text: `new at ${node.name}`, id: `new ${node.name}` });
+      assert.equal(fresh.status, 201, fresh.text);
+      assert.equal(fresh.value.number, ++number);
+    }
+    await allReadNewest(cluster);
+    await cluster.finishUpgrade();
+    for (const node of cluster.nodes) await restart(node);
+    assert.deepEqual(cluster.nodes.map(formatOf), cluster.nodes.map(() => newest));
+    const last = await cluster.nodes[0].post('lobby', 'in the newest format');
+    const events = await sameHistory(cluster);
+    assert.deepEqual(events.slice(0, history.length), history);
+    assert.ok(last.number > number);
+    const lobby = events.filter(event => event.room === 'lobby');
+    assert.equal(lobby.at(-1).number, last.number);
+    assert.equal(lobby.at(-1).seq, lobby.length, 'its room goes on');
+    return `${kind}: ${history.length} old events, ${events.length} now, last digest ${events.at(-1).digest}`;
+  } finally {
+    await cluster.down();
+  }
+}
+
+for (const format of ['format-1', 'format-2']) {
+  describe(`directories of ${format}`, () => {
+    test('of a lone node', limit, async context => { context.diagnostic(await goesOn('alone', format)); });
+    test('of three nodes', limit, async context => { context.diagnostic(await goesOn('three', format)); });
+  });
+}
+
+/* Starts a node with what `command` makes of a file among the fixtures. */
+async function startFrom(t, command, file) {
+  const cluster = await Cluster.prepare({ nodes: 1, options: usual() });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  fs.mkdirSync(node.dir);
+  await outputOf(run([command, path.join(fixtures, file), '--data-dir', node.dataDir, '--node-name', node.name]));
+  await node.start().ready();
+  return node;
+}
+
+// Release 0.1.0 had no command for exports. They came from /api/events.
+for (const [command, file, format] of [
+  ['restore', 'backups/0.1.0', 'format-1'], ['import', 'format-1/alone.ndjson', 'format-1'],
+  ['restore', 'backups/0.2.0', 'format-2'], ['import', 'exports/0.2.0', 'format-2'],
+]) {
+  test(`${command} takes all of ${file}`, limit, async t => {
+    assert.deepEqual(await (await startFrom(t, command, file)).events(), historyOf(format, 'alone'));
+  });
+}
+
+for (const format of formatsFrom(3)) describe(`what ${format} can hold`, () => {
+  const known = kind => JSON.parse(fs.readFileSync(path.join(fixtures, format, `${kind}.json`), 'utf8'));
+
+  async function hasAll(node, { tokens }, { hasTokens = true } = {}) {
+    const { description, messages } = await mustAskRoom(node, 'GET', 'ops/messages');
+    assert.equal(description, 'What the machines say');
+    assert.deepEqual(messages[0].reactions, [{ emoji: '👍', count: 1 }]);
+    const selected = async query => (await mustAskRoom(node, 'GET', `ops/messages?${query}`)).messages;
+    const [first, ...replies] = await selected(`thread=${messages[0].number}`);
+    assert.deepEqual(replies.map(({ text, in_room }) => [text, in_room]), [['in the thread', undefined], ['in the room, too', true]]);
+    assert.deepEqual((await selected('pinned=true')).map(({ number }) => number), [first.number]);
+    const { files } = messages.find(message => message.files);
+    assert.deepEqual(files.map(({ name, type }) => [name, type.split('/')[0]]), [['график.png', 'image'], ['two pieces', 'application'], ['empty', 'application']]);
+    assert.ok((await download(node, files[1].url)).bytes.equals(Buffer.alloc(PIECE + 1, 'tea')));
+    assert.deepEqual((await node.admin('GET', 'programs')).value.programs.map(({ name }) => name), ['deploy']);
+    const edit = async token => (await askRoom(node, 'PATCH', `ops/messages/${messages[0].number}`, { token, body: { text: 'edited' } })).status;
+    assert.deepEqual([await edit(tokens.deploy), await edit(tokens.retired)], [hasTokens ? 200 : 401, 401]);
+  }
+
+  for (const kind of ['alone', 'three']) {
+    test(`is in the directories: ${kind}`, limit, async t => {
+      const { cluster, history } = await fromRelease(format, kind, { options: usual() });
+      const delivered = [];
+      const server = http.createServer(({ headers }, response) => {
+        delivered.push(parseInt(headers['webhook-id'], 10));
+        response.end();
+      });
+      t.after(() => cluster.down().finally(() => server.close()));
+      await new Promise(resolve => server.listen(0, '127.0.0.1', resolve));
+      cluster.options.push(...hooksOption(cluster, `http://127.0.0.1:${server.address().port}/`));
+      for (const node of cluster.nodes) {
+        fs.rmSync(path.join(node.dataDir, 'reads')); // it has a copy of the cursor
+        node.start();
+      }
+      await cluster.ready();
+      for (const node of cluster.nodes) assert.deepEqual(await node.events({ upTo: history.length }), history, node.name);
+      for (const node of cluster.nodes) await hasAll(node, known(kind));
+      await until('the webhook goes on', () => delivered.length > 0);
+      assert.equal(delivered[0], known(kind).delivered + 1);
+    });
+  }
+
+  for (const [command, file] of [['restore', 'alone.backup'], ['import', 'alone.export']]) {
+    test(`is in ${file}`, limit, async t => {
+      const node = await startFrom(t, command, `${format}/${file}`);
+      assert.deepEqual(await node.events(), historyOf(format, 'alone'));
+      await hasAll(node, known('alone'), { hasTokens: command === 'restore' });
+    });
+  }
+});
+
+/** @param {{dataDir: string}} node a stopped one @param {{digest: string}[]} history */
+async function verifies(node, history) {
+  const report = await outputOf(run(['verify', '--data-dir', node.dataDir]));
+  assert.match(report, new RegExp(`digest ${history.at(-1).digest}`));
+}
+
+async function keepsTeam(t, format, has) {
+  const { cluster, history } = await fromRelease(format, 'team', { options: usual() });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  if (has === 'without') fs.rmSync(path.join(node.dataDir, 'projections'));
+  await verifies(node, history);
+  await node.start().ready();
+  const lines = await mustAsk(node, 'GET /api/events?kinds=all', cluster.token());
+  assert.deepEqual(lines.split('\n', history.length).map(line => JSON.parse(line).digest),
+    history.map(event => event.digest));
+  const eve = await signIn(node, 'eve');
+  assert.deepEqual((await mustAsk(node, 'GET /api/rooms/news/messages', eve)).messages,
+    JSON.parse(fs.readFileSync(path.join(fixtures, format, 'team.json'), 'utf8')));
+  assert.deepEqual((await mustAsk(node, 'GET /api/me/unread', eve)).rooms, [{ room: 'news', messages: 3, mentions: 2, replies: 2 }]);
+  assert.equal((await mustAsk(node, 'GET /api/me', eve)).status, 'On holiday');
+  const { html } = await (await new Guest(node).signIn('eve')).open('/news');
+  assert.match(html, /Tea Company[^]*<bdi>kari<\/bdi> added <bdi>Evelyn Dahl</);
+  assert.equal((await mustAsk(node, 'GET /api/me/notifications', eve)).quiet_from, '22:00');
+  assert.match(await outputOf(cluster.cli(['config', 'get', 'files.max_size'])), /^1MiB$/m);
+  assert.equal((await ask(node, 'POST /api/sessions', null, { login: 'ola', password })).status, 401);
+  const key = fs.readFileSync(path.join(fixtures, format, 'team.key'), 'utf8').trim();
+  const code = execFileSync('oathtool', ['--totp', '--base32', key], { encoding: 'utf8' }).trim();
+  await mustAsk(node, 'POST /api/sessions', null, { login: 'ola', password, code });
+  assert.match(await outputOf(cluster.cli(['accounts', 'log'])), /siri lost access through the provider/);
+  const bot = fs.readFileSync(path.join(fixtures, format, 'team.token'), 'utf8').trim();
+  const feed = (await mustAsk(node, 'GET /api/me/events?after=0', bot)).trim().split('\n');
+  assert.deepEqual(feed.map(line => JSON.parse(line).text), ['in private', 'for @helper']);
+  const [imported] = (await mustAsk(node, 'GET /api/conversations.history?channel=C024BE91L', bot)).messages.slice(-1);
+  assert.deepEqual([imported.user, imported.reactions[0].name], ['U024BE7LH', 'approved']);
+  assert.match(await outputOf(cluster.cli(['accounts', 'invite', '--imported'])), /^nils\t.*\tnils@tea\.example$/m);
+}
+
+// The fixture's checkpoint may be of an earlier version.
+for (const format of formatsFrom(4)) {
+  for (const has of ['with', 'without'])
+    test(`${format} keeps its team, ${has} its checkpoint`, limit, t => keepsTeam(t, format, has));
+}
+
+for (const format of formatsFrom(5)) {
+  for (const file of fs.readdirSync(path.join(fixtures, format)).filter(name => /^(team|merged)\.(backup|export)$/.test(name))) {
+    const [kind, ending] = file.split('.'), command = ending === 'backup' ? 'restore' : 'import';
+    test(`${command} takes all of ${format}/${file}`, limit, async t => {
+      const node = await startFrom(t, command, `${format}/${file}`), history = historyOf(format, kind);
+      const lines = await mustAsk(node, 'GET /api/events?kinds=all', node.cluster.token());
+      assert.deepEqual(lines.split('\n', history.length).map(line => JSON.parse(line)), history);
+    });
+  }
+}
+
+// ---- settings of earlier releases ----
+
+/* Returns the settings of a file as lines of "[section] key = value". */
+const settingsIn = text => text.split(/^(?=\[)/m).flatMap(section =>
+  [...section.matchAll(/^(\w+ =.*?)(?: +; .*)?$/gm)].map(([, line]) => `${section.split('\n')[0]} ${line}`));
+
+function assertReadWhole(t, text) {
+  const cwd = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-settings-'));
+  t.after(() => fs.rmSync(cwd, { recursive: true }));
+  fs.writeFileSync(path.join(cwd, 'secret'), execFileSync(thisProgram, ['gen-secret']), { mode: 0o600 });
+  fs.writeFileSync(path.join(cwd, 'tea.conf'), text);
+  const options = { cwd, env: {}, encoding: 'utf8', stdio: 'pipe' }, written = settingsIn(text);
+  const read = settingsIn(execFileSync(thisProgram, ['check-config', '-c', 'tea.conf'], options));
+  assert.ok(written.length > 0);
+  assert.deepEqual(written.filter(line => !read.includes(line)), []);
+}
+
+for (const release of fs.readdirSync(path.join(fixtures, 'settings'))) {
+  test(`all settings of ${release} keep their values`, t => {
+    assertReadWhole(t, fs.readFileSync(path.join(fixtures, 'settings', release), 'utf8'));
+  });
+}
+
+for (const release of ['0.2.0', '0.3.0', '0.4.0']) {
+  test(`the sample settings of ${release} keep their values`, { skip: !hasCommit(commitOf(release)) && noOldRelease }, t => {
+    assertReadWhole(t, fileOf(release, 'deploy/livetea.conf').replaceAll('/var/lib/livetea', './data')
+      .replaceAll('/etc/livetea', '.').replace(/^peers = TO-BE-SET$/m, 'advertise = 127.0.0.1:7000'));
+  });
+}
+
+// ---- beside nodes of release 0.2.0 ----
+
+describe('a rolling upgrade under load', needsOld, () => {
+  let cluster, one, two, three, writers, token;
+  const posted = []; // numbers of the bot's messages
+
+  before(async () => {
+    cluster = await Cluster.prepare({ nodes: 3, options: usual() });
+    [one, two, three] = cluster.nodes;
+    for (const node of cluster.nodes) {
+      node.program = old;
+      node.start();
+    }
+    await cluster.ready();
+    await until('the new cluster has chosen its format', () => cluster.nodes.every(node => formatOf(node) === OLD_FORMAT));
+    token = execFileSync(old, ['programs', 'add', 'backup', '-n', one.url, '--secret-file', cluster.secretFile], { encoding: 'utf8', stdio: 'pipe' }).trim();
+    await everyNodeAnswers(201, token);
+    writers = new PageWriters({ urls: cluster.nodes.map(node => node.url), people: 12, rate: 40, rooms: 3 });
+    await writers.arrive();
+    writers.start();
+  }, limit);
+
+  after(async () => {
+    try {
+      await writers?.settle(30_000);
+    } finally {
+      await cluster?.down();
+    }
+  }, limit);
+
+  const postWith = (bearer, node, id) =>
+    postJson(`${node.url}/api/rooms/ops/messages`, { text: 'done', id }, { authorization: `Bearer ${bearer}` });
+
+  async function everyNodeAnswers(status, bearer) {
+    for (const node of cluster.up) await until(`${node.name} answers ${status}`, async () => (await postWith(bearer, node, randomUUID())).status === status);
+  }
+
+  /* People write, and no node rejects the token that release 0.2.0 created. */
+  async function allWrite() {
+    for (const node of cluster.up) {
+      const id = randomUUID();
+      const answer = await until(`${node.name} has a leader`, async () => {
+        const tried = await postWith(token, node, id);
+        return [503, 504].includes(tried.status) ? null : tried;
+      });
+      assert.equal(answer.status, 201, `${node.name}: ${answer.text}`);
+      posted.push(JSON.parse(answer.text).number);
+    }
+    await writers.more(12);
+  }
+
+  async function change(node, program) {
+    await restart(node, program);
+    await allWrite();
+  }
+
+  const must = (...args) => outputOf(cluster.cli(args));
+
+  /* Adds a bot through one node, and removes it through another. */
+  async function addAndRemove(adder, remover) {
+    const added = await must('programs', 'add', 'guest', '-n', adder.url);
+    await everyNodeAnswers(201, added);
+    await must('programs', 'remove', 'guest', '-n', remover.url);
+    await everyNodeAnswers(401, added);
+  }
+
+  test('bots are added and removed in the mixed cluster, whichever release leads', limit, async () => {
+    await change(one, undefined);
+    for (const [leader, follower] of [[one, two], [two, one]]) {
+      await until(`${leader.name} leads`, async () => await cluster.leader() === leader || void await cluster.cli(['transfer', leader.name]), 30_000, 200);
+      await addAndRemove(follower, leader);
+      await addAndRemove(leader, follower);
+      await allWrite();
+    }
+  });
+
+  test('a backup through either release succeeds, and the previous one restores it', limit, async () => {
+    const file = path.join(cluster.dir, 'mixed.backup');
+    const unreported = await cluster.cli(['backup', file, '-n', two.url]);
+    assert.equal(unreported.code, 0);
+    assert.match(unreported.err, /the backup is good, but .* 405/);
+    await must('backup', file, '--force', '-n', one.url);
+    await until('the new node shows it', async () => (await one.status()).last_backup);
+    execFileSync(old, ['restore', file, '--data-dir', path.join(cluster.dir, 'mixed')], { stdio: 'pipe' });
+  });
+
+  test('a node can go back before finish-upgrade', limit, async () => {
+    await change(two, undefined);
+    await change(three, undefined);
+    await allReadNewest(cluster);
+    await addAndRemove(one, two);
+    assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT]);
+    await change(one, old);
+    await until('the others know that it went back', async () =>
+      (await Promise.all([two, three].map(node => node.status()))).every(status => status.cluster.format_possible === OLD_FORMAT));
+    await cluster.cli(['finish-upgrade', '-n', two.url]);
+    await allWrite();
+    assert.deepEqual(cluster.nodes.map(formatOf), [OLD_FORMAT, OLD_FORMAT, OLD_FORMAT], 'finish-upgrade waits for all members');
+    await change(one, undefined);
+  });
+
+  test('threads, pins and files wait for finish-upgrade', limit, async () => {
+    const asked = [await askRoom(one, 'POST', 'ops/messages', { token, body: { text: 'a reply', thread: posted[0] } }),
+      await askRoom(one, 'PATCH', `ops/messages/${posted[0]}`, { token, body: { pinned: true } }),
+      await transfer(one, 'POST /api/uploads?name=a', 'a file', { token })];
+    assert.deepEqual(asked.map(({ status, value }) => [status, value.error]), asked.map(() => [409, 'not_yet']));
+  });
+
+  test('P1 P3: after finish-upgrade the old token works, and nothing is lost', limit, async () => {
+    await allReadNewest(cluster);
+    await cluster.finishUpgrade();
+    await allWrite();
+    await addAndRemove(one, two);
+    await change(three, undefined);
+    await writers.settle(30_000);
+    const events = await sameHistory(cluster);
+    assert.deepEqual(writers.audit(events.filter(event => event.room?.startsWith('table-'))).wrong.slice(0, 5), []);
+    assert.deepEqual(writers.problems.slice(0, 5), []);
+    assert.equal(writers.open.size, 0, 'every message got its response');
+    for (const number of posted) assert.equal(events.find(event => event.number === number).sender, 'backup');
+  });
+
+  test('afterwards release 0.2.0 rejects the directory, and explains why', limit, async () => {
+    await three.stop();
+    three.program = old;
+    assert.equal(await three.start().end(), 3);
+    assert.match(three.log(), new RegExp(`has format ${newest}, made by a newer Live Tea; this one reads up to ${OLD_FORMAT}`));
+  });
+});
+
+describe('a rolling upgrade of a cluster that still uses format 1', needsOld, () => {
+  let cluster, one, two, three, events;
+
+  before(async () => {
+    ({ cluster } = await fromRelease('format-1', 'three', { options: usual() }));
+    [one, two, three] = cluster.nodes;
+    two.program = three.program = old;
+    for (const node of cluster.nodes) node.start();
+    await cluster.ready();
+  }, limit);
+  after(() => cluster?.down(), limit);
+
+  /* A script sends its message to every node, and gets the same number each time. */
+  const numbers = {};
+  async function sendToAll(id) {
+    for (const node of cluster.up) {
+      const { number } = await node.post('tea', 'backup is done', { sender: 'cron', id });
+      assert.equal(number, numbers[id] ??= number, `${id} at ${node.name}`);
+    }
+  }
+
+  test('both releases work together', limit, async () => {
+    await sendToAll('backup-1');
+    await one.post('elsewhere', 'a stranger was first', { id: 'taken' });
+    for (const node of cluster.nodes) assert.equal((await node.say('tea', 'backup is done', { sender: 'cron', id: 'taken' })).status, 409);
+    const bot = await cluster.cli(['programs', 'add', 'backup']);
+    assert.equal(bot.code, 1, bot.err);
+    assert.match(bot.err, /Run livetea finish-upgrade first/);
+    await restart(two, undefined);
+    await sendToAll('backup-2');
+    await restart(three, undefined);
+    assert.deepEqual(cluster.nodes.map(formatOf), [1, 1, 1]);
+  });
+
+  test('the newest format starts while a member is away, which switches later', limit, async () => {
+    await allReadNewest(cluster);
+    await three.stop();
+    await cluster.finishUpgrade();
+    assert.deepEqual(cluster.nodes.map(formatOf), [newest, newest, 1]);
+    assert.equal((await cluster.cli(['programs', 'add', 'backup'])).code, 0);
+    await three.start().ready();
+    await until('the third node has switched', () => formatOf(three) === newest);
+    await cluster.finishUpgrade();
+    for (const id of ['backup-1', 'backup-2', 'taken']) await sendToAll(id);
+    events = await sameHistory(cluster);
+    const salted = id => Boolean(events.find(event => event.number === numbers[id]).salt);
+    assert.deepEqual(['backup-2', 'taken'].map(salted), [false, true], 'events have salts from the switch on');
+  });
+
+  test('a history with several formats can be backed up and restored', limit, async () => {
+    for (const [make, take] of [['export', 'import'], ['backup', 'restore']]) {
+      const file = path.join(cluster.dir, `history.${make}`), to = path.join(cluster.dir, take);
+      const made = await cluster.cli([make, file]);
+      assert.equal(made.code, 0, made.err);
+      const taken = await run([take, file, '--data-dir', to, '--node-name', 'tea-1']);
+      assert.equal(taken.code, 0, taken.err);
+      const verified = await run(['verify', '--data-dir', to]);
+      assert.equal(verified.code, 0, verified.err);
+      assert.match(verified.out, new RegExp(`digest ${events.at(-1).digest}`));
+    }
+  });
+});
+
+// ---- data of later releases ----
+
+/* Replaces bytes everywhere in a file. Returns how often. */
+function patch(file, from, to) {
+  const bytes = fs.readFileSync(file);
+  let count = 0;
+  for (let at = bytes.indexOf(from); at >= 0; at = bytes.indexOf(from, at + 1), count++) to.copy(bytes, at);
+  fs.writeFileSync(file, bytes);
+  return count;
+}
+
+const u32 = value => {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32LE(value);
+  return bytes;
+};
+
+async function refuses(spoil, sentence) {
+  const { cluster } = await fromRelease('format-1', 'alone', { options: usual() });
+  try {
+    const [node] = cluster.nodes;
+    await spoil(node, cluster);
+    const stored = fs.readFileSync(path.join(node.dataDir, 'history/data.mdb'));
+    node.start();
+    assert.equal(await node.end(), 3, node.logTail());
+    assert.match(node.log(), sentence);
+    assert.ok(fs.readFileSync(path.join(node.dataDir, 'history/data.mdb')).equals(stored), 'what is refused is left as it is');
+  } finally {
+    await cluster.down();
+  }
+}
+
+describe('data of a later release are refused with exit 3', () => {
+  test('a data directory', limit, () => refuses(node => {
+    editVersion(node, text => text.replace('format 1\n', 'format 9\n'));
+  }, /has format 9, made by a newer Live Tea; this one reads up to \d/));
+
+  test('an event store', limit, () => refuses(node => {
+    const file = path.join(node.dataDir, 'history/data.mdb');
+    assert.ok(patch(file, Buffer.concat([Buffer.from('format'), u32(1)]), Buffer.concat([Buffer.from('format'), u32(2)])) > 0);
+  }, /event store has format 2, made by a newer Live Tea; this one reads up to 1/));
+
+  /* Writes until the node has a manifest, stops the node and changes the manifest. */
+  async function withManifest(node, cluster, alter) {
+    cluster.options.push('--store-keep-log', '64');
+    await node.start().ready();
+    for (let i = 0; i < 300; i++) assert.equal((await say(node, { room: 'lobby', sender: 'Maja', text: `${i}`, id: `m ${i}` })).status, 201);
+    await until('there is a snapshot', async () => (await node.status()).raft.snapshot_index > 0);
+    assert.equal(await node.stop(), 0);
+    const names = fs.readdirSync(path.join(node.dataDir, 'raft')).filter(name => /^snapshot-\d+-\d+-\d+$/.test(name));
+    assert.ok(names.length > 0);
+    for (const name of names) {
+      const file = path.join(node.dataDir, 'raft', name);
+      const bytes = fs.readFileSync(file);
+      assert.equal(bytes.length, 80);
+      assert.equal(bytes.readUInt32LE(76), crc32c(bytes.subarray(0, 76)), 'the checksum is where this test believes it to be');
+      alter(bytes);
+      fs.writeFileSync(file, bytes);
+    }
+  }
+
+  test('a manifest', limit, () => refuses((node, cluster) => withManifest(node, cluster, bytes => {
+    assert.equal(bytes.readUInt32LE(8), 1);
+    bytes.writeUInt32LE(9, 8);
+    bytes.writeUInt32LE(crc32c(bytes.subarray(0, 76)), 76);
+  }), /newer/));
+
+  test('a damaged manifest', limit, () => refuses((node, cluster) => withManifest(node, cluster, bytes => {
+    bytes[30] ^= 1;
+  }), /damaged/));
+});
