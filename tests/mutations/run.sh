@@ -10,7 +10,8 @@
 #   name @ test @ title @ file @ perl expression [@ file @ perl expression]...
 #
 #   test    the name for ctest (unit.ws, sim.nodes, e2e.attacks), a script with its arguments, or
-#           sim.seeds: 1,000 simulated clusters
+#           sim.seeds: 1,000 simulated clusters. It runs in the preset plain, unless it names
+#           another one first: dev:unit.ws
 #   title   part of an e2e test's title, the function of a unit test, or what a script prints if it
 #           fails; empty: any failure counts
 #
@@ -29,8 +30,7 @@ if [ -e "$root/node_modules" ]; then ln -s "$root/node_modules" node_modules; fi
 # A compiler cache makes this much faster. These settings let the copy use the files of the tree.
 export CCACHE_BASEDIR=$copy CCACHE_NOHASHDIR=1
 if command -v ccache >/dev/null; then export CMAKE_C_COMPILER_LAUNCHER=ccache; fi
-build=build/release
-cmake --preset release -DLIVETEA_TESTS=ON -DLIVETEA_WERROR=OFF >/dev/null
+export TSAN_OPTIONS="suppressions='$copy/tests/tsan.supp' halt_on_error=1"
 
 targets() { # test
     case $1 in
@@ -45,22 +45,25 @@ targets() { # test
 build() { # test; what it says goes to build.log
     local names
     read -ra names <<<"$(targets "$1")"
-    cmake --build $build -j "$(nproc)" --target "${names[@]}" >build.log 2>&1
+    [ -d "$build" ] || cmake --preset "$preset" -DLIVETEA_WERROR=OFF >build.log 2>&1 || return
+    cmake --build "$build" -j "$(nproc)" --target "${names[@]}" >build.log 2>&1
 }
 # Runs the test with its output in test.log. Succeeds if it passes.
 passes() { # test, title
     case $1 in
     e2e.*)
-        LIVETEA_BIN=$copy/$build/src/app/livetea LIVETEA_ECHO_SERVER=$copy/$build/tests/lib/echo_server \
+        local slow=${LIVETEA_SLOW-0}
+        [ "$preset" = plain ] || slow=1
+        LIVETEA_SLOW=$slow LIVETEA_BIN=$copy/$build/src/app/livetea LIVETEA_ECHO_SERVER=$copy/$build/tests/lib/echo_server \
             timeout -k 5 300 node --test-name-pattern="${2:-.}" --test-reporter=tap tests/e2e/*/"${1#e2e.}.mjs" >test.log 2>&1 || return 1
         ;;
-    sim.seeds) timeout -k 5 900 $build/tests/sim/soak --seeds 1000 --seconds 600 --until-failure >test.log 2>&1 || return 1 ;;
+    sim.seeds) timeout -k 5 900 "$build/tests/sim/soak" --seeds 1000 --seconds 600 --until-failure >test.log 2>&1 || return 1 ;;
     scripts/*)
         local words
         read -ra words <<<"$1"
         LIVETEA_TEST_DIR=$copy "${words[@]}" >test.log 2>&1 || return 1
         ;;
-    *) timeout -k 5 300 ctest --test-dir $build -R "^$1\$" --no-tests=error -V >test.log 2>&1 || return 1 ;;
+    *) timeout -k 5 300 ctest --test-dir "$build" -R "^$1\$" --no-tests=error -V >test.log 2>&1 || return 1 ;;
     esac
 }
 # has_run: did the test with this title run? is_its_failure: did it fail, or never end?
@@ -94,20 +97,24 @@ say() {
 }
 while IFS=@ read -r name test title changes; do
     count=$((count + 1))
-    if [ -z "${before[$test@$title]-}" ]; then
-        before[$test@$title]=no
+    key=$test@$title
+    preset=plain
+    [[ $test != +([a-z]):* ]] || preset=${test%%:*} test=${test#*:}
+    build=build/$preset
+    if [ -z "${before[$key]-}" ]; then
+        before[$key]=no
         if ! build "$test"; then
-            before[$test@$title]="does not build: $(grep -m 1 -E 'error|unknown' build.log)"
+            before[$key]="does not build: $(grep -m 1 -E 'error|unknown' build.log)"
         elif ! passes "$test" "$title"; then
-            before[$test@$title]="fails already: $(reason)"
+            before[$key]="fails already: $(reason)"
         elif ! has_run "$test" "$title"; then
-            before[$test@$title]="has no test of that title"
+            before[$key]="has no test of that title"
         else
-            before[$test@$title]=yes
+            before[$key]=yes
         fi
     fi
-    if [ "${before[$test@$title]}" != yes ]; then
-        say "NO TEST    $name: $test $title ${before[$test@$title]}"
+    if [ "${before[$key]}" != yes ]; then
+        say "NO TEST    $name: $test $title ${before[$key]}"
         continue
     fi
     kept=()
