@@ -1,4 +1,5 @@
-// scripts/demo shows each kind of failure, and says what it did to writes.
+// scripts/demo shows each kind of failure, and says what it did to writes. It does so behind a
+// proxy, and with a .curlrc that discards all responses.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import fs from 'node:fs';
@@ -38,10 +39,15 @@ const leader = () => until('all nodes are well and agree', async () => {
 
 before(async () => {
   env = await demoEnv();
+  env.CURL_HOME = env.DEMO_RUN;
+  fs.writeFileSync(path.join(env.CURL_HOME, '.curlrc'), `proxy = ${env.http_proxy}\noutput = /dev/null\n`);
   await demo('up');
 }, limit);
 afterEach(() => demo('heal'), limit);
-after(() => demo('down', '--wipe'), limit);
+after(async () => {
+  await demo('down');
+  fs.rmSync(env.DEMO_RUN, { recursive: true });
+}, limit);
 
 test('kill: the port of the dead node refuses connections', limit, async () => {
   const old = await leader(), said = await demo('kill', 'leader');

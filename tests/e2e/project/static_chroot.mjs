@@ -26,7 +26,7 @@ rm root/usr/lib/*/lib{raft,wslay,cjose,lmdb}.so*
 chroot root bash -ec 'cd /livetea
   scripts/demo up
   build/static/livetea send --as ann "#lobby" "from a chroot" -n 127.0.0.1:$((DEMO_HTTP_BASE + 1))
-  curl -s http://127.0.0.1:$((DEMO_HTTP_BASE + 1))/lobby | grep -o "from a chroot"
+  curl -s --noproxy "*" http://127.0.0.1:$((DEMO_HTTP_BASE + 1))/lobby | grep -o "from a chroot"
   scripts/demo down --wipe'`;
 
 test('the demo builds the static program in a Debian chroot', { skip: problem() ?? false }, t => {

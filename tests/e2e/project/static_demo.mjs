@@ -22,7 +22,7 @@ async function assertDemoWorks() {
   const said = await must('scripts/demo up');
   assert.match(said, /Building the static program.*Live Tea is up/s);
   await must("build/static/livetea send --as ann '#lobby' 'no libraries' -n 127.0.0.1:4001; scripts/demo kill leader; scripts/demo heal");
-  assert.match(await must('curl -s http://127.0.0.1:4002/lobby'), /no libraries/);
+  assert.match(await must('curl -s --noproxy "*" http://127.0.0.1:4002/lobby'), /no libraries/);
   assert.doesNotMatch(await must('scripts/demo down; scripts/demo up'), /Building/);
   await must('scripts/demo down --wipe; rm -r build/static/livetea build/static/demo');
   return said;

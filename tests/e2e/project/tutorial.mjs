@@ -10,6 +10,7 @@ import { after, before } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { Browser } from '../../lib/browser.mjs';
 import { freePorts, program, top } from '../../lib/cluster.mjs';
+import { proxyEnv } from '../../lib/demo.mjs';
 import { blocksOf } from '../../lib/manual.mjs';
 import { story } from '../../lib/story.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
@@ -88,6 +89,7 @@ before(async () => {
   terminal = spawn('script', ['-qc', bash, '/dev/null'], {
     cwd: home,
     env: {
+      ...(await proxyEnv()),
       PATH: `${home}:${process.env.PATH}`,
       LIVETEA_HTTP_LISTEN: withPorts('127.0.0.1:4000'),
       LIVETEA_CLUSTER_LISTEN: withPorts('127.0.0.1:7000'),
