@@ -36,7 +36,7 @@ else if (apart(import.meta.url)) describe('the demo without our libraries', () =
     execFileSync('mount', ['-t', 'overlay', '-o', `lowerdir=${top},upperdir=${lab}/upper,workdir=${lab}/work`, 'copy', `${lab}/copy`]);
     machine = await Machine.start('other', '10.0.0.11');
     await machine.must(`mkdir -p '${top}'; mount --bind /run/lab/copy '${top}'`);
-    await must(`rm -rf run build/release/build.ninja build/static/livetea /etc/apt/sources.list{,.d/*} /usr/bin/{podman,docker}
+    await must(`rm -rf run build/plain/build.ninja build/static/livetea /etc/apt/sources.list{,.d/*} /usr/bin/{podman,docker}
       rm -f /etc/os-release; printf 'ID=other\\nVERSION_ID=1\\n' >/etc/os-release
       dpkg --no-triggers --purge --force-depends libraft-dev libwslay-dev libcjose-dev liblmdb-dev
       rm /usr/lib/*/lib{raft,wslay,cjose,lmdb}.so*`);
