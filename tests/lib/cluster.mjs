@@ -271,7 +271,7 @@ export class Node {
 
   async *#pages({ after = 0, upTo = null, base = this.url, limit = 1000 } = {}) {
     const wait = slow ? 2000 : 500; // longer than the age of /status
-    const headers = this.cluster.hasAccounts ? { authorization: `Bearer ${this.cluster.token()}` } : {};
+    const headers = this.#credentials;
     let end = performance.now() + deadline(20_000);
     for (;;) {
       if (upTo !== null && after >= upTo) return;
@@ -318,6 +318,19 @@ export class Node {
     const { events } = (await this.status()).chat;
     return (await this.events({ after: events })).at(-1)?.number ?? events;
   }
+
+  /* The same without waiting for further events. With `after=now`, the node first stores all that
+   * the cluster has committed. An older release, or a node without a leader, cannot do that. */
+  async committedNumber() {
+    if (this.program || !await this.isReady()) return this.lastNumber();
+    const { status, headers } = await request(`${this.url}/api/events?after=now`, { headers: this.#credentials });
+    if (status !== 200) return this.lastNumber();
+    const number = Number(headers['livetea-after']);
+    await until(`${this.name} reports event ${number}`, async () => (await this.status()).chat.events >= number);
+    return number;
+  }
+
+  get #credentials() { return this.cluster.hasAccounts ? { authorization: `Bearer ${this.cluster.token()}` } : {}; }
 
   log() { return fs.existsSync(this.logFile) ? fs.readFileSync(this.logFile, 'utf8') : ''; }
   logTail(lines = 25) {
@@ -439,7 +452,7 @@ export class Cluster {
   /* Waits until all running nodes have the same events. Resolves to the last number. */
   async level(ms = 15_000) {
     const { last } = await until('all nodes have applied the same events', async () => {
-      const said = new Set(await Promise.all(this.up.map(node => node.lastNumber())));
+      const said = new Set(await Promise.all(this.up.map(node => node.committedNumber())));
       return said.size === 1 ? { last: [...said][0] } : null;
     }, ms);
     return last;
