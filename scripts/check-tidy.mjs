@@ -1,15 +1,16 @@
 #!/usr/bin/env node
-// Runs clang-tidy on the C lines that were added or changed after the newest release, including
+// Runs clang-tidy on the C lines that have changed after the commit in tidy-base.txt, including
 // tests, uncommitted changes and untracked files. Moved lines do not count, and neither do the
 // commits in .git-blame-ignore-revs. It needs the generated headers, so build the dev preset first.
 //
-// A shallow clone without that release is compared with its oldest commit. In a source archive,
+// A shallow clone without that commit is compared with its oldest commit. In a source archive,
 // the files of src and cluster that have changed since it was made are checked as a whole.
 //
 // In a clone, a file that has passed is skipped until it changes, or the checks do. To check all of
 // them again, delete ~/.cache/livetea/tidy.
 //
 //   scripts/check-tidy.mjs [PATH...]     only these files or folders
+//   scripts/check-tidy.mjs --advance     all files; if they pass, HEAD becomes the new base
 //
 // Exit: 1 if there is a finding.
 import { execFile } from 'node:child_process';
@@ -19,9 +20,12 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { commitOf, hasCommit, newestRelease } from './releases.mjs';
+import { hasCommit } from './releases.mjs';
 
 const ignoreFile = '.git-blame-ignore-revs';
+const baseFile = 'scripts/tidy-base.txt';
+const filesMax = 200; // with more changed files, the base must advance, so that CI stays quick
+const isAdvancing = process.argv[2] === '--advance';
 const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'livetea/tidy');
 
 // -w: the compile commands are gcc's, and the build reports warnings. max-nodes: by default the
@@ -32,6 +36,12 @@ const extraArgs = ['-w', '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=10
 const run = async (program, args) => (await promisify(execFile)(program, args, { maxBuffer: 1 << 28 })).stdout;
 /** @type {(...args: string[]) => Promise<string[]>} */
 const git = async (...args) => (await run('git', args)).split('\n').filter(Boolean);
+
+/** @param {string} reason */
+function stop(reason) {
+  console.error(`check-tidy: ${reason}`);
+  process.exit(1);
+}
 
 /**
  * Calls `work` for each item, on all cores.
@@ -94,8 +104,8 @@ const isC = file => /\.[ch]$/.test(file);
  * @param {string[]} paths
  */
 async function checkClone(paths) {
-  const release = commitOf(newestRelease);
-  const [base] = hasCommit(release) ? [release] : await git('rev-list', '--max-parents=0', 'HEAD');
+  const passed = fs.readFileSync(baseFile, 'utf8').replace(/^#.*/, '').trim();
+  const [base] = hasCommit(passed) ? [passed] : await git('rev-list', '--max-parents=0', 'HEAD');
   const commits = new Set(await git('rev-list', `${base}..HEAD`));
   for (const line of fs.readFileSync(ignoreFile, 'utf8').split('\n')) commits.delete(line);
   commits.add('0'.repeat(40)); // uncommitted lines
@@ -104,6 +114,8 @@ async function checkClone(paths) {
   const list = async (...args) => (await git(...args, '--', ...paths)).filter(isC);
   const changed = await list('diff', '--name-only', '--diff-filter=d', base);
   const untracked = await list('ls-files', '--others', '--exclude-standard');
+  if (changed.length > filesMax && !isAdvancing)
+    stop(`${changed.length} files have changed since ${baseFile}. Run scripts/check-tidy.mjs --advance, and commit that file.`);
 
   let checked = untracked.length;
   fs.mkdirSync(cache, { recursive: true });
@@ -134,7 +146,14 @@ async function checkArchive(paths) {
   return changed.length;
 }
 
-const paths = process.argv.slice(2).map(name => path.resolve(name));
+const paths = isAdvancing ? [] : process.argv.slice(2).map(name => path.resolve(name));
 process.chdir(path.join(path.dirname(fileURLToPath(import.meta.url)), '..'));
 const check = fs.existsSync('.git') ? checkClone : checkArchive;
+// An uncommitted change could hide a finding in HEAD.
+if (isAdvancing && (await git('status', '--porcelain', '--', '*.c', '*.h')).length > 0)
+  stop('commit your C files before --advance.');
 console.log(`check-tidy: checked ${await check(paths)} files`);
+if (isAdvancing && !process.exitCode) {
+  const [head] = await git('rev-parse', 'HEAD');
+  fs.writeFileSync(baseFile, fs.readFileSync(baseFile, 'utf8').replace(/^\w+$/m, head));
+}
