@@ -13,6 +13,11 @@ function(livetea_tier tier)
     set_tests_properties(${ARGN} PROPERTIES LIVETEA_TIER ${tier})
 endfunction()
 
+# livetea_only_in_release(test...): repetitions that the ordinary run of CI leaves out.
+function(livetea_only_in_release)
+    set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)
+endfunction()
+
 # Call this at the end of each directory with tests. Those without a tier are in core.
 function(livetea_label_tests)
     get_property(tests DIRECTORY PROPERTY TESTS)
@@ -25,6 +30,12 @@ function(livetea_label_tests)
             set_property(TEST ${test} PROPERTY LABELS long)
         else()
             set_property(TEST ${test} APPEND PROPERTY LABELS ${tier})
+            # These tests reach only their own servers, which an office's proxy cannot.
+            foreach(name http_proxy https_proxy all_proxy no_proxy)
+                string(TOUPPER ${name} upper)
+                set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT_MODIFICATION
+                    ${name}=unset: ${upper}=unset:)
+            endforeach()
         endif()
 
         # cmocka prints the first pattern, tests/lib/skips.mjs the others. Chaos exits with 77.

@@ -7,7 +7,8 @@ const repository = `--git-dir=${fileURLToPath(new URL('../.git', import.meta.url
 const list = fs.readFileSync(new URL('releases.txt', import.meta.url), 'utf8');
 const commits = new Map([...list.matchAll(/^(\d\S*) (\w+)$/gm)].map(row => [row[1], row[2]]));
 
-export const newestRelease = [...commits.keys()].at(-1);
+/** Their versions, the oldest first. */
+export const releases = [...commits.keys()];
 
 /** @param {string} release such as '0.3.0' */
 export function commitOf(release) {

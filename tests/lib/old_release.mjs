@@ -11,8 +11,9 @@ import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import zlib from 'node:zlib';
-import { commitOf, hasCommit } from '../../scripts/releases.mjs';
+import { commitOf, hasCommit, releases } from '../../scripts/releases.mjs';
 import { Cluster, top } from './cluster.mjs';
+import { isRelease, onlyInRelease } from './scope.mjs';
 import { until } from './wait.mjs';
 
 const kinds = { alone: 1, three: 3, team: 1 };
@@ -61,15 +62,18 @@ export function hooksOption(cluster, url) {
 }
 
 /* Returns the program of a release, built from this clone. Throws if it does not build. Returns
- * null if the release's commit is missing. */
+ * null if the release's commit is missing. The ordinary run builds only the two newest releases. */
 export function programOf(release) {
+  if (!isRelease && releases.slice(0, -2).includes(release)) return null;
   if (!hasCommit(commitOf(release))) return null;
   const script = path.join(top, 'scripts/old-release');
   return execFileSync(script, [release], { encoding: 'utf8' }).trim();
 }
 
 /* Why tests are skipped if programOf returns null. */
-export const noOldRelease = 'needs an earlier release, which only a full git clone has';
+export const noOldRelease = hasCommit(commitOf(releases[0]))
+  ? onlyInRelease.skip
+  : 'needs an earlier release, which only a full git clone has';
 
 /* Saves the data of a cluster's stopped nodes, and their history, as a fixture. */
 export function keepAsFixture(cluster, format, kind, history) {

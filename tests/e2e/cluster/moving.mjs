@@ -9,7 +9,7 @@ import { program, top } from '../../lib/cluster.mjs';
 import { png, sample, Sender } from '../../lib/file_sender.mjs';
 import { assertError, json, request } from '../../lib/http.mjs';
 import { apart, Network, problem } from '../../lib/network.mjs';
-import { onlyInAll } from '../../lib/scope.mjs';
+import { onlyInAll, onlyInRelease } from '../../lib/scope.mjs';
 import { must, tokenOf } from '../../lib/team.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
 
@@ -70,7 +70,8 @@ function pageTests(way, kind) {
     : ['freeze', ...kind === 'chromium' ? ['silence'] : []];
 
   for (const fault of faults) {
-    test(`P10: after ${fault}, a page moves with its message and draft`, limit, async () => {
+    const scope = hasMachineNames && fault !== 'silence' ? onlyInRelease : {};
+    test(`P10: after ${fault}, a page moves with its message and draft`, { ...limit, ...scope }, async () => {
       const [tab, node] = await visit(world, kind), text = `after ${fault}`;
       await stopTimers(tab);
       node[fault]();

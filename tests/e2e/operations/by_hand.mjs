@@ -5,7 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
-import { commitOf, fileOf, hasCommit } from '../../../scripts/releases.mjs';
+import { commitOf, fileOf, hasCommit, releases } from '../../../scripts/releases.mjs';
 import { pack, repack } from '../../lib/deb.mjs';
 import { Guide, sectionsOf, upgrades } from '../../lib/guide.mjs';
 import { postJson, request } from '../../lib/http.mjs';
@@ -186,10 +186,11 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
   });
 
   test('Upgrade: from the previous release, back, and up again, while people write', limit, async t => {
-    release = programOf('0.3.0');
+    const version = releases.at(-2); // the newest one may have this program's version
+    release = programOf(version);
     if (!release) return t.skip(noOldRelease);
     await guide.lose(guide.machines);
-    const packages = { [path.basename(deb)]: repack(deb, lab, '0.3.0~old-1', release), [`new/${path.basename(deb)}`]: deb };
+    const packages = { [path.basename(deb)]: repack(deb, lab, `${version}~old-1`, release), [`new/${path.basename(deb)}`]: deb };
     await Promise.all([1, 2, 3].map(number => guide.start(`tea-${number}`, `10.0.0.1${number}`, packages)));
     await guide.follow('Install');
     const programs = async () => [...new Set(await Promise.all(guide.machines.map(machine => machine.must('sha256sum /usr/bin/livetea'))))];

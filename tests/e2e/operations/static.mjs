@@ -10,6 +10,7 @@ import { Cluster, top } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
 import { admit } from '../../lib/members.mjs';
 import { translated } from '../../lib/po.mjs';
+import { isRelease, onlyInRelease } from '../../lib/scope.mjs';
 import { folder, foreign, native, staticProgram } from '../../lib/static.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -18,8 +19,9 @@ const output = async (...words) => (await promisify(execFile)(words[0], words.sl
 
 test('both files load no library, and have checksums and licences', () => {
   const checked = execFileSync('sha256sum', ['--check', 'SHA256SUMS'], { cwd: folder, encoding: 'utf8' });
-  assert.equal(checked.match(/: OK$/gm).length, 4);
+  assert.equal(checked.match(/: OK$/gm).length, isRelease ? 4 : 2);
   for (const [arch, machine] of [['amd64', /X86-64/], ['arm64', /AArch64/]]) {
+    if (arch === foreign && !isRelease) continue;
     const elf = execFileSync('readelf', ['-hldW', staticProgram(arch)], { encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' } });
     for (const wanted of [machine, /Type: +DYN/, /GNU_RELRO/, /GNU_STACK.* RW /]) assert.match(elf, wanted);
     assert.doesNotMatch(elf, /INTERP|NEEDED/);
@@ -93,7 +95,7 @@ describe('in an empty root folder, without root', { skip: process.getuid() !== 0
 
 // qemu-user lacks the system calls with which libraft writes, so the node has tests/lib/no_aio.c
 // linked in. The commands are those of the file itself.
-test(`the ${foreign} program joins a cluster of ${native} nodes under qemu-user, and leads it`, limit, async t => {
+test(`the ${foreign} program joins a cluster of ${native} nodes under qemu-user, and leads it`, { ...limit, ...onlyInRelease }, async t => {
   const qemu = `qemu-${{ arm64: 'aarch64', amd64: 'x86_64' }[foreign]}`;
   const cluster = await Cluster.prepare({ nodes: 2, options: ['--store-map-size', '1GiB'] });
   t.after(() => cluster.down());

@@ -42,7 +42,7 @@ for (const [kind, prepare] of Object.entries(kinds)) {
 
     const ask =
       "import('./tests/lib/old_release.mjs').then(m => console.log(m.programOf('0.3.0')))";
-    assert.equal(sh(copy, `node -e "${ask}"`), 'null\n');
+    assert.equal(sh(copy, `LIVETEA_RELEASE=1 node -e "${ask}"`), 'null\n');
   });
 }
 

@@ -8,7 +8,7 @@ import { sendFiles } from '../../lib/files.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { admit } from '../../lib/members.mjs';
 import { formatsFrom } from '../../lib/formats.mjs';
-import { fixtures, fromRelease, programOf } from '../../lib/old_release.mjs';
+import { fixtures, fromRelease, noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { lastingDay, threadKey, writePositions } from '../../lib/read_positions.mjs';
 import { file, message, reaction, room, ts, user } from '../../lib/slack_export.mjs';
 import { addPerson, ask, enable, must, operate, signIn } from '../../lib/team.mjs';
@@ -366,7 +366,7 @@ describe('a chat that was used before any import', () => {
 });
 
 const old = programOf('0.3.0');
-test('an import by release 0.3.0 is matched by its messages, or refused', { ...limit, skip: !old && 'this clone lacks release 0.3.0' }, async t => {
+test('an import by release 0.3.0 is matched by its messages, or refused', { ...limit, skip: !old && noOldRelease }, async t => {
   const site = await Site.open(t), built = { bot_id: 'B1', username: 'ci' };
   const lists = { 'users.json': [user('U1', 'kari'), user('U2', 'ola')], 'channels.json': [room('C1', 'general', ['U1', 'U2'])], 'groups.json': [room('G1', 'board', ['U1'])] };
   const first = site.zip({ ...lists, [`general/${day}`]: [message(1, 'U2', 'old general'), message(2, undefined, 'built', built)], [`board/${day}`]: [message(3, 'U1', 'old board')] });

@@ -9,7 +9,7 @@ import http from 'node:http';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { commitOf, fileOf, hasCommit } from '../../../scripts/releases.mjs';
+import { commitOf, fileOf, hasCommit, releases } from '../../../scripts/releases.mjs';
 import { Cluster, differences, program as thisProgram, run } from '../../lib/cluster.mjs';
 import { crc32c } from '../../lib/crc32c.mjs';
 import { download, PIECE, transfer } from '../../lib/files.mjs';
@@ -256,13 +256,13 @@ function assertReadWhole(t, text) {
   assert.deepEqual(written.filter(line => !read.includes(line)), []);
 }
 
-for (const release of fs.readdirSync(path.join(fixtures, 'settings'))) {
+for (const release of releases) {
   test(`all settings of ${release} keep their values`, t => {
     assertReadWhole(t, fs.readFileSync(path.join(fixtures, 'settings', release), 'utf8'));
   });
 }
 
-for (const release of ['0.2.0', '0.3.0', '0.4.0']) {
+for (const release of releases.slice(1)) {
   test(`the sample settings of ${release} keep their values`, { skip: !hasCommit(commitOf(release)) && noOldRelease }, t => {
     assertReadWhole(t, fileOf(release, 'deploy/livetea.conf').replaceAll('/var/lib/livetea', './data')
       .replaceAll('/etc/livetea', '.').replace(/^peers = TO-BE-SET$/m, 'advertise = 127.0.0.1:7000'));

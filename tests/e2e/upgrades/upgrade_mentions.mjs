@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster, run } from '../../lib/cluster.mjs';
-import { programOf } from '../../lib/old_release.mjs';
+import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { openPage } from '../../lib/subscribers.mjs';
 import { Guest, addPerson, enable, must, operate, password } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const old = programOf('0.4.0');
-const limit = { timeout: deadline(120_000), skip: !old && 'this clone lacks release 0.4.0' };
+const limit = { timeout: deadline(120_000), skip: !old && noOldRelease };
 const names = {
   mori: '森 健',
   ton: 'ต้น รักดี',
