@@ -23,8 +23,8 @@ set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
 set(ENV{PKG_CONFIG_LIBDIR} ${CMAKE_SYSROOT}/usr/lib/${triplet}/pkgconfig:${CMAKE_SYSROOT}/usr/lib/pkgconfig)
 
 # Debian's cross compilers prefer their own C library, which gets no security updates.
-set(CMAKE_C_FLAGS_INIT "-B${CMAKE_SYSROOT}/usr/lib/${triplet} \
--isystem ${CMAKE_SYSROOT}/usr/include/${triplet} -isystem ${CMAKE_SYSROOT}/usr/include")
+set(CMAKE_C_FLAGS_INIT "-B\"${CMAKE_SYSROOT}/usr/lib/${triplet}\" \
+-isystem \"${CMAKE_SYSROOT}/usr/include/${triplet}\" -isystem \"${CMAKE_SYSROOT}/usr/include\"")
 set(CMAKE_C_FLAGS_RELWITHDEBINFO -O2 CACHE STRING "The file is stripped, so it needs no -g")
 set(CMAKE_EXE_LINKER_FLAGS_INIT -static-pie)
 # These end each link: what the archives need from each other, and the option that must follow
