@@ -1,4 +1,5 @@
 // Waits for conditions. No test sleeps for a guessed time.
+import assert from 'node:assert/strict';
 import './force_exit.mjs';
 
 export const slow = process.env.LIVETEA_SLOW === '1'; // a sanitizer build
@@ -26,6 +27,16 @@ export async function until(what, look, ms = 10_000, every = 25) {
     }
     await pause(Math.max(every, Math.min((performance.now() - begun) / 4, 8 * every)));
   }
+}
+
+/* Waits until `read` returns a value that is deeply equal to `wanted`. Use it instead of one
+ * assertion wherever the value may still be on its way. A failure shows the last difference. */
+export async function becomes(read, wanted, ms = 10_000) {
+  const isEqual = async () => {
+    assert.deepEqual(await read(), wanted);
+    return true;
+  };
+  await until(`the value is ${JSON.stringify(wanted)}`, isEqual, ms);
 }
 
 /* Waits for `promise`, but no longer than `ms`. */

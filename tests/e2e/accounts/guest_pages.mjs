@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { story } from '../../lib/story.mjs';
 import { Guest, must, operate, password, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -38,10 +39,7 @@ before(async () => {
   kari.expectsLoss();
   gina = (await browser.tab()).expectsLoss();
 }, limit);
-after(async () => {
-  await browser?.stop();
-  await cluster?.down();
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 step('both are told the next step', async () => {
   await press(kari, 'Invite people', 'link');

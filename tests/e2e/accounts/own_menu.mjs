@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Guest, ask, must, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -54,13 +55,7 @@ before(async () => {
   kari = await visit('Kari', '/lobby', { locale: 'en-GB', timezoneId: 'Europe/Oslo' });
   ({ page } = kari);
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('the menu sets a status and a pause, and ends both, by keyboard', limit, async () => {
   await openMenu();

@@ -8,7 +8,8 @@ import { Cluster, run } from '../../lib/cluster.mjs';
 import { filesWith, verified } from '../../lib/erasure.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, addRooms, ask, must, operate, signIn, startTeam, tokenOf } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const tabs = [];
@@ -36,21 +37,12 @@ async function look(tab, name) {
   }
 }
 
-const becomes = (what, read, wanted) =>
-  until(what, async () => assert.deepEqual(await read(), wanted) ?? true);
-
 before(async () => {
   [cluster, browser] = await Promise.all([startTeam({ nodes: 3 }), Browser.start()]);
   for (const name of ['Kari', 'Ola', 'Per', 'Mei', 'Ida', 'Tom']) await tokenOf(cluster, name);
 }, limit);
 afterEach(async () => { for (const tab of tabs.splice(0)) await tab.context.close(); }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('the sidebar tells who is online, absent or deactivated, across nodes', limit, async () => {
   for (const login of ['ola', 'per', 'tom']) {
@@ -66,12 +58,12 @@ test('the sidebar tells who is online, absent or deactivated, across nodes', lim
   await visit('Ola', `/${room}`, { node: cluster.nodes[1] });
   const per = await visit('Per', '/', { node: cluster.nodes[2] });
   await operate(cluster, 'POST /api/accounts/tom/deactivate', {});
-  await becomes('they are shown', faces, ['Ola online', 'Per online', 'Tom gone']);
+  await becomes(faces, ['Ola online', 'Per online', 'Tom gone']);
   await kari.page.getByRole('link', { name: /Ola ?, online/ }).waitFor();
   assert.ok(!JSON.stringify(kari.received).includes(room.slice(1)), 'the private room is named');
   await look(kari, 'dots');
   await per.page.close();
-  await becomes('Per has gone', faces, ['Ola online', 'Per absent', 'Tom gone']);
+  await becomes(faces, ['Ola online', 'Per absent', 'Tom gone']);
 });
 
 test('a card has status and local time, and leads to the conversation', limit, async () => {
@@ -79,7 +71,7 @@ test('a card has status and local time, and leads to the conversation', limit, a
   await call('Mei', 'PUT /api/me/status', { text: '🍵 <b>Tea</b> break', expires_in: 3600 });
   await visit('Mei', '/lobby', { timezoneId: 'Asia/Kolkata' });
   const zone = async () => (await call('Mei', 'GET /api/me/notifications')).time_zone;
-  await becomes('her zone is known', zone, 'Asia/Kolkata');
+  await becomes(zone, 'Asia/Kolkata');
   const kari = await visit('Kari', '/lobby', { locale: 'en-GB' });
   const card = kari.page.getByRole('dialog', { name: 'Mei' });
   const open = () => kari.page.locator('#messages .who', { hasText: 'Mei' }).click();
@@ -100,7 +92,7 @@ test('a card has status and local time, and leads to the conversation', limit, a
   assert.equal(await card.locator('.status').count(), 0);
   for (const key of ['Tab', 'Tab', 'Enter']) await kari.page.keyboard.press(key);
   const { room } = await call('Kari', 'POST /api/direct', { with: ['mei'] });
-  await becomes('the conversation is open', () => kari.path(), `/${room}`);
+  await becomes(() => kari.path(), `/${room}`);
 });
 
 test('a member list shows who comes, and leads to a card and its status form', limit, async () => {
@@ -124,9 +116,9 @@ test('a member list shows who comes, and leads to a card and its status form', l
 test('the time zone follows a browser once, and never moves quiet hours', limit, async () => {
   const zone = async () => (await call('Ida', 'GET /api/me/notifications')).time_zone;
   const first = await visit('Ida', '/lobby', { timezoneId: 'Europe/Oslo' });
-  await becomes('the first zone', zone, 'Europe/Oslo');
+  await becomes(zone, 'Europe/Oslo');
   await visit('Ida', '/lobby', { timezoneId: 'Asia/Tokyo' });
-  await becomes('the second zone', zone, 'Asia/Tokyo');
+  await becomes(zone, 'Asia/Tokyo');
   await call('Ida', 'PATCH /api/me/notifications', { quiet_from: '22:00', quiet_until: '07:00' });
   const third = await visit('Ida', '/lobby', { timezoneId: 'America/Lima' });
   await third.say('from Lima');
@@ -156,7 +148,7 @@ test('quiet lines say who added and removed whom, and are not messages', limit, 
   const { number } = await write('Kari', room, 'one');
   const kari = await visit('Kari', `/${room}`, { node: cluster.nodes[1] });
   await call('Kari', `PUT ${member('ola')}`, {});
-  await becomes('the line is below the message', () => lines(kari), ['one', 'Kari added Ola.']);
+  await becomes(() => lines(kari), ['one', 'Kari added Ola.']);
   await write('Kari', room, 'in a thread', { thread: number });
   await call('Ola', `PUT ${member('per')}`, {});
   await write('Kari', room, 'two');
@@ -171,7 +163,7 @@ test('quiet lines say who added and removed whom, and are not messages', limit, 
   const all = ['Kari added Ola.', 'Ola added Per.', 'two', 'Per left.', 'Kari added Mei.',
     'Kari removed Mei.'];
   const later = async tab => (await lines(tab)).slice(1);
-  await becomes('all lines are in their places', () => later(kari), all);
+  await becomes(() => later(kari), all);
   await look(kari, 'notes');
   assert.deepEqual((await unread()).rooms, counted.rooms);
   const { messages } = await call('Ola', `GET /api/rooms/${room}/messages`);
@@ -196,7 +188,7 @@ test('quiet lines forget an erased name', limit, async () => {
   await operate(cluster, 'DELETE /api/accounts/eva');
   const nameless = ['Kari added Former member.', 'Kari removed Former member.'];
   assert.deepEqual(await lines(await visit('Kari', `/${room}`)), nameless);
-  await becomes('the open page follows', () => lines(kari), nameless);
+  await becomes(() => lines(kari), nameless);
 });
 
 test('copies keep status, zone, team and lines, but not those of an erased person', limit, async t => {
@@ -244,7 +236,7 @@ test('copies keep status, zone, team and lines, but not those of an erased perso
     assert.equal((await must(copy, 'GET /api/me', token)).status, 'on a train');
     assert.equal((await must(copy, 'GET /api/me/notifications', token)).time_zone, 'Europe/Oslo');
     await page.goto(`${copy.url}/${room}`);
-    await becomes('the lines', () => page.locator('.room-note').allInnerTexts(),
+    await becomes(() => page.locator('.room-note').allInnerTexts(),
       ['Kari added Former member.', 'Former member left.']);
     assert.match(await page.title(), /Leaf & Co/);
     await context.close();
@@ -258,7 +250,7 @@ test('joining and leaving a public room makes no line', limit, async () => {
   await call('Ola', 'PUT /api/rooms/open/members/ola', {});
   await call('Ola', 'DELETE /api/rooms/open/members/ola');
   await call('Kari', 'PUT /api/rooms/open/members/per', {});
-  await becomes('one line', () => kari.page.locator('.room-note').allInnerTexts(), ['Kari added Per.']);
+  await becomes(() => kari.page.locator('.room-note').allInnerTexts(), ['Kari added Per.']);
 });
 
 test('the sidebar marks a room with a draft', limit, async () => {
@@ -271,7 +263,7 @@ test('the sidebar marks a room with a draft', limit, async () => {
     await kari.page.locator('#compose').fill(text);
     await row('other').click();
     await kari.page.getByRole('heading', { name: 'other', level: 1 }).waitFor();
-    await becomes('the sign', sign, wanted);
+    await becomes(sign, wanted);
   }
 });
 

@@ -7,6 +7,7 @@ import { assertError } from '../../lib/http.mjs';
 import { transferTo } from '../../lib/members.mjs';
 import { story } from '../../lib/story.mjs';
 import { ask, enable, must, operate, password, signIn } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -50,13 +51,7 @@ before(async () => {
   await until("the nodes know each other's addresses", async () =>
     (await Promise.all(cluster.nodes.map(node => node.status()))).every(({ members }) => members.every(member => member.http)));
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const test = story('a team uses three nodes');
 

@@ -7,6 +7,7 @@ import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { story } from '../../lib/story.mjs';
 import { numberOf, subscribe } from '../../lib/subscribers.mjs';
 import { addPerson, Guest, must, operate, password, signIn, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -61,14 +62,7 @@ before(async () => {
   [node] = cluster.nodes;
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-    await service?.stop();
-  }
-}, limit);
+after(() => tearDown(browser, cluster, service), limit);
 
 const test = story('new people arrive');
 

@@ -7,6 +7,7 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
 import { transferTo } from '../../lib/members.mjs';
 import { askOnce } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -17,13 +18,7 @@ before(async () => {
   [cluster, browser] = await Promise.all([Cluster.start({ options }), Browser.start()]);
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const elections = async node => (await node.status()).events.filter(one => one.event === 'elected');
 const timed = (node, term) => until(`${node.name} knows how term ${term} began`, async () =>

@@ -7,6 +7,7 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { drawing } from '../../lib/drawings.mjs';
 import { upload } from '../../lib/files.mjs';
 import { addPerson, enable, Guest, must, password } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { until } from '../../lib/wait.mjs';
 
 const tokens = {}, wide = drawing(800, 400), tall = drawing(300, 600, 1);
@@ -82,13 +83,7 @@ before(async () => {
   browser = await Browser.start();
 });
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-});
+after(() => tearDown(browser, cluster));
 
 test('an open chat shows files without JavaScript, and names them on its home page', async () => {
   await send('lobby', { 'my_new_photo.png': wide, 'b.txt': 'tea' }, { sender: 'Ola' });

@@ -11,6 +11,7 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { drawing } from '../../lib/drawings.mjs';
 import { place, sample, Sender, tone, webpWithExif, withExif } from '../../lib/file_sender.mjs';
 import { request } from '../../lib/http.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { until } from '../../lib/wait.mjs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -37,13 +38,7 @@ before(async () => {
   browser = await Browser.start();
 });
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-});
+after(() => tearDown(browser, cluster));
 
 /* A test with a Sender in a room of its own. */
 let rooms = 0;

@@ -12,6 +12,7 @@ import { Proxy } from '../../lib/proxy.mjs';
 import { onlyInAll } from '../../lib/scope.mjs';
 import { png, sample, Sender } from '../../lib/file_sender.mjs';
 import { addPerson, enable, password } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) }, PIECE = 512 * 1024;
@@ -20,7 +21,7 @@ const large = sample('large.bin', randomBytes(3 * PIECE + 5)), shot = sample('sh
 let cluster, chromium, rooms = 0;
 
 before(async () => { [cluster, chromium] = await Promise.all([Cluster.start({ nodes: 3, options }), Browser.start({ kind: 'chromium' })]); }, limit);
-after(() => chromium?.stop().finally(() => cluster?.down()), limit);
+after(() => tearDown(chromium, cluster), limit);
 
 const named = new Map(); // for each browser and URL, a tab whose cookie has a name
 
@@ -87,7 +88,7 @@ for (const [kind, change] of Object.entries(smallBodies)) {
       behind = await Cluster.start({ nodes: 3, options: [...options, '--http-behind-proxy', 'true', '--http-public-url', `http://127.0.0.1:${port}`] });
       await startProxy();
     }, limit);
-    after(() => Promise.all([front?.stop(), behind?.down()]), limit);
+    after(() => tearDown(front, behind), limit);
     allCases(() => ({ browser: chromium, cluster: behind, base: front.url, limited }));
   });
 }

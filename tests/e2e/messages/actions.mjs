@@ -8,6 +8,7 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { Keys } from '../../lib/keyboard.mjs';
 import { onlyInAll } from '../../lib/scope.mjs';
 import { ask, must } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -20,13 +21,7 @@ before(async () => {
   link = await BrowserLink.open(node);
   kari = (await browser.visit(link.url, '/lobby', { name: 'Kari' })).expectsLoss();
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const line = (tab, number) => tab.page.locator(`#m-${number}`);
 const button = (tab, name) => tab.page.getByRole('button', { name, exact: true });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -13,13 +14,7 @@ let browser, cluster;
 before(async () => {
   [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const line = (tab, number) => tab.page.locator(`#m-${number}`);
 const shows = (tab, number, selector, text) => line(tab, number).locator(selector, text === undefined ? {} : { hasText: text }).first().waitFor();

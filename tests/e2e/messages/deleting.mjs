@@ -13,7 +13,7 @@ import { assertError } from '../../lib/http.mjs';
 import { fromRelease } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, ask, enable, must, operate, password, signIn } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 const HOUR_MS = 3_600_000;
@@ -21,10 +21,6 @@ const options = ['--chat-rate', '0'], env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
 
 const textsOf = async (node, room, token, query = 'limit=500') =>
   (await must(node, `GET /api/rooms/${room}/messages?${query}`, token)).messages.map(({ text }) => text);
-const becomes = (read, expected) => until(JSON.stringify(expected), async () => {
-  assert.deepEqual(await read(), expected);
-  return true;
-}, 30_000, 200);
 
 /* Deletes what the room has now, by a retention time that is then taken back. */
 async function expire(cluster, room, isDone) {
@@ -71,14 +67,14 @@ describe('in an open cluster', () => {
     await writeMany('shown', 60, 'ancient');
     const tab = await browser.visit(one.url, '/shown', { name: 'Kari' });
     await tab.page.locator('#messages > li').first().scrollIntoViewIfNeeded();
-    await becomes(async () => (await tab.texts()).length, 60);
+    await becomes(async () => (await tab.texts()).length, 60, 30_000);
     await outputOf(cluster.cli(['retention', '1s', '--room', 'shown', '--yes']));
-    await becomes(() => tab.texts(), []);
+    await becomes(() => tab.texts(), [], 30_000);
     assert.equal(await tab.page.locator('.head .kept').innerText(), 'Kept for 1 second');
     assert.match(await tab.page.locator('.start').innerText(), /Earlier messages were deleted/);
     await outputOf(cluster.cli(['retention', '90d', '--room', 'shown', '--yes']));
     await one.post('shown', 'fresh');
-    await becomes(async () => (await tab.messages()).map(({ text, sender }) => `${sender}: ${text}`), ['tester: fresh']);
+    await becomes(async () => (await tab.messages()).map(({ text, sender }) => `${sender}: ${text}`), ['tester: fresh'], 30_000);
   });
 
   test('a page that has scrolled back drops only what has expired', limit, async t => {
@@ -97,8 +93,8 @@ describe('in an open cluster', () => {
     const recent = (await tab.texts()).filter(text => text.startsWith('recent'));
     assert.equal(recent.length, 210);
     await operate(alone, 'POST /api/rooms/long/retention', { keep: '1h', confirm: true });
-    await becomes(() => tab.texts(), recent);
-    for (const query of ['limit=500', 'after=0&limit=500']) await becomes(() => textsOf(node, 'long', null, query), recent);
+    await becomes(() => tab.texts(), recent, 30_000);
+    for (const query of ['limit=500', 'after=0&limit=500']) await becomes(() => textsOf(node, 'long', null, query), recent, 30_000);
   });
 
   test('a new leader goes on with a purge and a retention time, and a node that was away follows', limit, async () => {
@@ -138,9 +134,9 @@ describe('in an open cluster', () => {
     const rooms = async () => (await must(one, 'GET /api/rooms')).rooms.filter(({ room }) => room === 'spam').map(({ messages }) => messages);
     await one.post('spam', 'once');
     await outputOf(cluster.cli(['delete-room', 'spam', '--yes']));
-    await becomes(rooms, []);
+    await becomes(rooms, [], 30_000);
     await one.post('spam', 'again');
-    await becomes(rooms, [1]);
+    await becomes(rooms, [1], 30_000);
     for (const query of ['', 'after=0', 'before=999999']) assert.deepEqual(await textsOf(one, 'spam', null, query), ['again']);
   });
 });
@@ -183,16 +179,16 @@ describe('with accounts', () => {
     const reads = async () => [(await admin.open('/plans')).html, (await admin.open(`/plans/${number}`)).html, (await admin.open('/-/mentions')).html,
       (await admin.open('/')).html, ...await Promise.all([where, '/api/rooms/plans/messages', '/api/rooms', '/api/search?q=edit', '/api/events?kinds=all']
         .map(async url => (await ask(node, `GET ${url}`, kari)).text))].map(text => text.includes('classified'));
-    await becomes(reads, Array(9).fill(true));
+    await becomes(reads, Array(9).fill(true), 30_000);
     const hasMention = async () => (await admin.open('/')).html.includes('.to-mentions{--w');
     assert.ok(await hasMention());
     await write(kari, 'plans', 'a reply', { reply_to: number });
     await operate(cluster, 'POST /api/rooms/plans/retention', { keep: '1h', confirm: true });
-    await becomes(() => textsOf(node, 'plans', kari), ['a reply']);
+    await becomes(() => textsOf(node, 'plans', kari), ['a reply'], 30_000);
     assert.equal((await must(node, 'GET /api/rooms/plans/messages', ola)).kept_seconds, 3600);
     await operate(cluster, 'POST /api/rooms/plans/retention', { keep: 'default', confirm: true });
-    await becomes(reads, Array(9).fill(false));
-    await becomes(hasMention, false);
+    await becomes(reads, Array(9).fill(false), 30_000);
+    await becomes(hasMention, false, 30_000);
     assertError(await ask(node, `PATCH ${where}`, ola, { text: 'back' }), 410, 'removed');
     await until('the webhook receives the event',
       () => delivered.some(event => JSON.stringify(event).includes('messages_expired')), 30_000);
@@ -241,7 +237,7 @@ describe('with accounts', () => {
     await admin.open('/-/admin?show=deleting');
     assert.match((await admin.post({ do: 'purge', sender: 'nils' })).html, /deletes 2 messages of nils/);
     await admin.post({ do: 'purge', sender: 'nils', confirm: 'true' });
-    await becomes(() => textsOf(node, room, nils), ['']);
+    await becomes(() => textsOf(node, room, nils), [''], 30_000);
     assert.equal((await must(node, 'GET /api/audit', kari)).entries[0].text, 'kari deleted all messages of nils');
     await outputOf(cluster.cli(['delete-room', room, '--yes']));
     assertError(await ask(node, `GET /api/rooms/${room}/messages`, nils), 404);
@@ -279,7 +275,7 @@ test('messages of the first release expire once the upgrade is finished', limit,
     for (const node of cluster.nodes) node.start();
     await cluster.ready();
     assert.match((await cluster.cli(['retention', '1s', '--yes'])).err, /finish-upgrade/);
-    await becomes(() => Promise.all(cluster.nodes.map(async node => (await node.status()).cluster.format_possible)), Array(3).fill(NEWEST_FORMAT));
+    await becomes(() => Promise.all(cluster.nodes.map(async node => (await node.status()).cluster.format_possible)), Array(3).fill(NEWEST_FORMAT), 30_000);
     await cluster.finishUpgrade();
     assert.notDeepEqual(filesWith(cluster.nodes[0], 'and another'), []);
     await outputOf(cluster.cli(['retention', '1s', '--yes']));

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Guest, must, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -161,7 +162,7 @@ describe('pages', () => {
     await go(desk, '/lobby');
     await go(phone, '/-/later');
   });
-  after(() => browser.stop().finally(() => cluster.down()));
+  after(() => tearDown(browser, cluster));
 
   test(
     'a saved message is marked for its owner alone, and is live on all devices',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 let cluster, browser, node;
@@ -13,13 +14,7 @@ before(async () => {
   [node] = cluster.nodes;
 }, { timeout: deadline(60_000) });
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, { timeout: deadline(30_000) });
+after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
 /* Sends the texts to a room. Resolves to the elements that show them. */
 async function show(room, texts) {

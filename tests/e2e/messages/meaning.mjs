@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addPerson, addRooms, must, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -52,7 +53,7 @@ before(async () => {
   tab = await browser.visit(node.url, '/tea', { name: 'Kari', team: cluster });
 }, limit);
 beforeEach(() => tab.box.fill(''), limit);
-after(() => Promise.all([browser?.stop(), cluster?.down()]), limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('completion offers a person exactly where the server reads a mention', limit, async () => {
   const starts = [

@@ -7,6 +7,7 @@ import { Keys } from '../../lib/keyboard.mjs';
 import { BrowserLink, hosts, startBehindLinks } from '../../lib/browser_link.mjs';
 import { isAll } from '../../lib/scope.mjs';
 import { addRooms, enable } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -22,13 +23,7 @@ before(async () => {
   await addRooms(cluster, 'Kari', rooms);
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const freshRoom = () => rooms.shift();
 const visit = room => browser.visit(cluster.nodes[0].link.url, `/${room}`, { name: 'Kari', team: cluster });

@@ -6,7 +6,8 @@ import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
 import { Browser } from '../../lib/browser.mjs';
 import { hold, prepare, release } from '../../lib/held_frames.mjs';
 import { addRooms, must, startTeam, tokenOf } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const fenced = (...lines) => ['```', ...lines, '```\n'].join('\n');
@@ -17,13 +18,7 @@ before(async () => {
   [node] = cluster.nodes;
   for (const name of ['Kari', 'Ola', 'Maja']) await tokenOf(cluster, name);
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const as = async (name, what, body) => must(node, what, await tokenOf(cluster, name), body);
 const write = (name, where, text, more) => as(name, `POST /api/rooms/${where}/messages`, { text, ...more });
@@ -58,12 +53,6 @@ async function paste(tab, plain, html) {
   }, { capture: true, once: true }), { 'text/plain': plain, 'text/html': html });
   await tab.page.keyboard.press('Control+c');
   await tab.page.keyboard.press('Control+v');
-}
-
-/* Waits for a value, and shows the difference if it does not come. */
-async function becomes(read, wanted) {
-  const isThere = async () => JSON.stringify(await read()) === JSON.stringify(wanted);
-  await until('the value is there', isThere).catch(async () => assert.deepEqual(await read(), wanted));
 }
 
 group('pasting', () => {

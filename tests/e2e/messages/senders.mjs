@@ -6,7 +6,8 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
 import { linesOf } from '../../lib/senders.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
@@ -21,19 +22,8 @@ before(async () => {
   );
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
-const equals = (what, read, wanted) =>
-  until(what, async () => {
-    assert.deepEqual(await read(), wanted);
-    return true;
-  });
 const heads = tab => tab.page.locator('#messages .who').allInnerTexts();
 
 test('a new name begins a new heading: unsent, in the room and in a thread', limit, async () => {
@@ -45,10 +35,7 @@ test('a new name begins a new heading: unsent, in the room and in a thread', lim
   await bob.sees('one');
   await bob.page.evaluate('liveSocket.disconnect()');
   await bob.type('two\n');
-  await equals('the unsent line has its name', () => linesOf(bob, '#messages, #outgoing'), [
-    'Alice: one',
-    'Bob: two',
-  ]);
+  await becomes(() => linesOf(bob, '#messages, #outgoing'), ['Alice: one', 'Bob: two']);
   await bob.open(bob.page.url());
   await bob.say('three');
   await alice.say('four');
@@ -65,7 +52,7 @@ test('a new name begins a new heading: unsent, in the room and in a thread', lim
     await tab.page.locator('#reply').fill('yes');
     await tab.page.locator('#reply').press('Enter');
     said.push(`${name}: yes`);
-    await equals('the reply has its name', () => linesOf(alice, '#replies'), said);
+    await becomes(() => linesOf(alice, '#replies'), said);
   }
   await alice.context.close();
 });
@@ -79,7 +66,7 @@ test('a new name reaches the other tabs, which keep their drafts', limit, async 
   await page.locator('#name').press('Enter');
   await room.page.locator('.phx-connected .me', { hasText: 'Ola' }).waitFor();
   await room.type('\n');
-  await equals('the message has the new name', () => linesOf(room), ['Ola: draft']);
+  await becomes(() => linesOf(room), ['Ola: draft']);
   await room.context.close();
 });
 

@@ -8,7 +8,8 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { send, upload } from '../../lib/files.mjs';
 import { addPerson, addRooms, ask, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const visits = [];
@@ -26,11 +27,6 @@ const stored = async where => (await as('Kari', `GET /api/rooms/${where}/message
 const newest = where => until('a message', async () => (await stored(where)).at(-1));
 const setCalls = url => operate(cluster, 'PATCH /api/cluster/settings', { 'ui.call_url': url });
 const open = path => tab.open(`${node.url}/${path}`);
-const becomes = (read, wanted) =>
-  until(`it is ${JSON.stringify(wanted)}`, async () => {
-    assert.deepEqual(await read(), wanted);
-    return true;
-  });
 
 async function writeWithFile(where, text, name) {
   const token = await tokenOf(cluster, 'Kari');
@@ -85,7 +81,7 @@ beforeEach(async () => {
   await addRooms(cluster, 'Kari', [room]);
   await page.setViewportSize({ width: 1366, height: 768 });
 }, limit);
-after(() => Promise.all([browser?.stop(), cluster?.down(), service.close()]), limit);
+after(() => tearDown(browser, cluster).finally(() => service.close()), limit);
 
 test('forwarding keeps the draft of a renamed room, and the quote names files', limit, async () => {
   const { number } = await writeWithFile('lobby', 'The plan', 'plan.pdf');

@@ -5,7 +5,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { isAll } from '../../lib/scope.mjs';
 import { addPerson, Guest, must, operate, password, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
@@ -14,11 +14,6 @@ let browser;
 before(async () => { browser = await Browser.start(); }, limit);
 after(() => browser?.stop(), limit);
 
-const equals = (what, read, wanted) => until(`${what} is ${JSON.stringify(wanted)}`, async () => {
-  const is = JSON.stringify(await read());
-  if (is === JSON.stringify(wanted)) return true;
-  throw new Error(`it is ${is}`);
-});
 const beside = tab => tab.page.evaluate('[...document.querySelectorAll("#replies > li")].map(livetea.Lines.text)');
 const inRoom = tab => tab.page.evaluate('[...document.querySelectorAll("#messages > li")].map(livetea.Lines.text)');
 const patch = (tab, path) => tab.page.evaluate(to => window.liveSocket.js().patch(to), path);
@@ -73,15 +68,15 @@ describe('in an open cluster', () => {
         await kari.type('a draft');
         await act(kari, `#m-${first}`, 'Reply in thread');
         await kari.page.keyboard.type('Yes, at noon\n'); // before the thread is there
-        await equals('the thread', () => beside(kari), ['Lunch?', 'Yes, at noon']);
+        await becomes(() => beside(kari), ['Lunch?', 'Yes, at noon']);
         assert.equal(await kari.path(), `/${room}/thread/${first}`);
-        await equals('the link', () => ola.page.locator(`#m-${first} .thread > :not(.ava)`).allInnerTexts(), ['1 reply', 'Kari']);
+        await becomes(() => ola.page.locator(`#m-${first} .thread > :not(.ava)`).allInnerTexts(), ['1 reply', 'Kari']);
         await kari.page.getByLabel('Also send to the room').check();
         await kari.page.locator('#reply').click();
         await kari.page.keyboard.type('Everybody is welcome\n');
-        await equals('the room', () => inRoom(ola), ['Lunch?', 'Everybody is welcome']);
+        await becomes(() => inRoom(ola), ['Lunch?', 'Everybody is welcome']);
         await ola.page.getByRole('link', { name: 'Replied in a thread' }).click();
-        await equals('the thread', () => beside(ola), ['Lunch?', 'Yes, at noon', 'Everybody is welcome']);
+        await becomes(() => beside(ola), ['Lunch?', 'Yes, at noon', 'Everybody is welcome']);
         await kari.page.keyboard.press('Escape');
         await kari.page.locator('#panel').waitFor({ state: 'detached' });
         await until('the room has the focus', () => kari.hasFocus());
@@ -99,18 +94,18 @@ describe('in an open cluster', () => {
     await many(210, i => post('old', `message ${i}`));
     const kari = await browser.visit(one.url, `/old/thread/${first}`, { name: 'Kari' }), ola = await browser.visit(two.url, `/old/${first}`);
     await kari.page.locator('#reply').pressSequentially('one\ntwo\n');
-    await equals('the link', () => ola.page.locator(`#m-${first} .thread b`).innerText(), '2 replies');
+    await becomes(() => ola.page.locator(`#m-${first} .thread b`).innerText(), '2 replies');
     await ola.page.locator(`#m-${first} .thread`).click();
     await kari.page.keyboard.press('ArrowUp');
-    await equals('the edit', () => kari.page.locator('#reply').inputValue(), 'two');
+    await becomes(() => kari.page.locator('#reply').inputValue(), 'two');
     await kari.page.keyboard.type('!\n');
-    await equals('the thread', () => beside(ola), ['Long ago', 'one', 'two!']);
+    await becomes(() => beside(ola), ['Long ago', 'one', 'two!']);
     await act(kari, '#replies > li:nth-child(2)', 'React with 👍');
     await ola.page.locator('#replies .re').waitFor();
     await act(kari, '#replies > li:nth-child(2)', 'More actions', 'Remove');
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
-    await equals('the thread', () => beside(ola), ['Long ago', 'two!']);
-    await equals('the link', () => ola.page.locator(`#m-${first} .thread b`).innerText(), '1 reply');
+    await becomes(() => beside(ola), ['Long ago', 'two!']);
+    await becomes(() => ola.page.locator(`#m-${first} .thread b`).innerText(), '1 reply');
     assert.equal(await isInSight(ola, `#m-${first}`), true, 'the room has kept its place');
     for (const tab of [ola, kari]) await tab.context.close();
   });
@@ -119,7 +114,7 @@ describe('in an open cluster', () => {
     const earlier = await many(60, i => post('long', `message ${i}`)), first = earlier.at(-1);
     const replies = await many(260, i => post('long', `reply ${i}`, { thread: first }));
     const tab = await browser.visit(two.url, '/long', { name: 'Kari' });
-    await equals('the link', () => tab.page.locator(`#m-${first} .thread b`).innerText(), '260 replies');
+    await becomes(() => tab.page.locator(`#m-${first} .thread b`).innerText(), '260 replies');
     await until('the room is loaded to its start', async () => {
       await tab.page.locator('#log').evaluate(log => log.scrollBy({ top: -2000 }));
       return (await tab.messages()).length === 60;
@@ -139,7 +134,7 @@ describe('in an open cluster', () => {
       return seen.size === 261;
     });
     await tab.page.locator('#reply').pressSequentially('the last word\n');
-    await equals('the address', () => tab.path(), `/long/thread/${first}`);
+    await becomes(() => tab.path(), `/long/thread/${first}`);
     assert.match((await new Guest(two).open('/long')).html, /Earlier messages/);
     await tab.context.close();
   });
@@ -150,11 +145,11 @@ describe('in an open cluster', () => {
     await patch(tab, '/lobby');
     const first = await post('buried', 'unread');
     await many(210, i => post('buried', `reply ${i}`, { thread: first }));
-    await equals('the title', () => tab.title, '(1) #lobby - Live Tea');
+    await becomes(() => tab.title, '(1) #lobby - Live Tea');
     await tab.open(`${two.url}/buried`);
     await until('the page has reported it', () => tab.named('look').some(frame => frame[4].number === first));
     await patch(tab, '/lobby');
-    await equals('the title', () => tab.title, '#lobby - Live Tea');
+    await becomes(() => tab.title, '#lobby - Live Tea');
     await tab.context.close();
   });
 
@@ -178,7 +173,7 @@ describe('in an open cluster', () => {
     await kari.page.locator(`#t-${first}`).waitFor();
     await kari.page.getByLabel('Also send to the room').check();
     await kari.page.keyboard.type('nice :-D\n');
-    await equals('the last message', async () => (await inRoom(ola)).at(-1), 'nice :-D');
+    await becomes(async () => (await inRoom(ola)).at(-1), 'nice :-D');
     await many(210, i => post('typing', `reply ${i}`, { thread: secret }));
     await remove(secret);
     await ola.say('one more diff');
@@ -194,10 +189,10 @@ describe('in an open cluster', () => {
     await line.evaluate(element => element.scrollIntoView({ block: 'center' }));
     const { y } = await line.boundingBox();
     await line.locator('.thread').tap();
-    await equals('the width', async () => (await tab.page.locator('#panel').boundingBox()).width, 390);
+    await becomes(async () => (await tab.page.locator('#panel').boundingBox()).width, 390);
     await tab.accessible();
     await tab.page.goBack();
-    await equals('the place', async () => (await line.boundingBox())?.y, y);
+    await becomes(async () => (await line.boundingBox())?.y, y);
     await tab.context.close();
   });
 
@@ -223,16 +218,16 @@ describe('in an open cluster', () => {
     await ola.page.getByRole('link', { name: 'pinned messages' }).click();
     await ola.page.getByText('Nothing is pinned yet').waitFor();
     for (const place of [1, 2]) await act(kari, `#messages > li:nth-child(${place})`, 'More actions', 'Pin');
-    await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
-    await equals('the head', () => kari.page.locator('.head .pins').textContent(), 'Pinned messages 2');
+    await becomes(() => beside(ola), ['Rinse the pot', 'Be kind']);
+    await becomes(() => kari.page.locator('.head .pins').textContent(), 'Pinned messages 2');
     await ola.open(`${two.url}/rules/pins`);
-    await equals('the pins', () => beside(ola), ['Rinse the pot', 'Be kind']);
+    await becomes(() => beside(ola), ['Rinse the pot', 'Be kind']);
     await ola.accessible();
     await ola.page.locator('#panel-log').focus();
     for (const key of ['ArrowDown', 'Enter']) await ola.page.keyboard.press(key);
     await ola.page.getByRole('button', { name: 'More actions' }).press('Enter');
     await ola.page.getByRole('menuitem', { name: 'Unpin' }).press('Enter');
-    await equals('the marks', () => kari.page.locator('#messages .pinned').count(), 1);
+    await becomes(() => kari.page.locator('#messages .pinned').count(), 1);
     await act(kari, '#messages > li:first-child', 'More actions', 'Remove');
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
     await ola.page.getByText('Nothing is pinned yet').waitFor();
@@ -247,7 +242,7 @@ describe('in an open cluster', () => {
     await three.kill();
     await tab.page.keyboard.type('thought\n');
     await post('storm', 'from elsewhere', { thread: first });
-    await equals('the thread', async () => (await beside(tab)).sort(), ['Still there?', 'from elsewhere', 'half a thought']);
+    await becomes(async () => (await beside(tab)).sort(), ['Still there?', 'from elsewhere', 'half a thought']);
     assert.deepEqual(await inRoom(tab), ['Still there?']);
     await tab.context.close();
   });
@@ -280,14 +275,14 @@ describe('with accounts', () => {
     for (const text of ['Soup', 'Salad']) replies.push(await post('maja', 'other', text, { thread }));
     await kari.open(`${node.url}/other/thread/${thread}`);
     await act(kari, `#t-${replies[0]}`, 'More actions', 'Mark unread');
-    await equals('the threads', () => badge(kari, '.to-threads'), 2);
+    await becomes(() => badge(kari, '.to-threads'), 2);
     await post('maja', 'other', 'Pie', { thread });
-    await equals('the replies', () => beside(kari), ['Lunch?', 'Soup', 'Salad', 'Pie']);
+    await becomes(() => beside(kari), ['Lunch?', 'Soup', 'Salad', 'Pie']);
     await patch(kari, '/other');
     await kari.page.locator('#panel').waitFor({ state: 'detached' });
-    await equals('the threads', () => badge(kari, '.to-threads'), 3);
+    await becomes(() => badge(kari, '.to-threads'), 3);
     await patch(kari, `/other/thread/${thread}`);
-    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await becomes(() => badge(kari, '.to-threads'), 0);
     await must(node, `PUT /api/rooms/other/threads/${thread}/following`, tokens.kari, { following: false });
     kari.received.length = 0;
   });
@@ -298,10 +293,10 @@ describe('with accounts', () => {
     await patch(kari, '/other');
     await post('maja', 'ops', 'I have, @all', { thread: theirs });
     const reply = await post('ola', 'ops', 'Yes', { thread: hers });
-    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    await becomes(() => badge(kari, '.to-threads'), 1);
     assert.deepEqual(kari.received.filter(frame => frame[3] === 'notice').map(frame => frame[4].number), [reply]);
     // The room is not unread.
-    await equals('the title', () => kari.title, '(1) 1 for you · #other - Live Tea');
+    await becomes(() => kari.title, '(1) 1 for you · #other - Live Tea');
     await node.stop();
     await node.start();
     await cluster.ready();
@@ -312,20 +307,20 @@ describe('with accounts', () => {
     await kari.page.getByRole('link', { name: /1 new.*Deploy today.*Yes/ }).waitFor();
     await kari.accessible();
     await kari.page.locator('.results a').click();
-    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await becomes(() => badge(kari, '.to-threads'), 0);
     await kari.accessible();
     await setFocus(kari, false);
     await post('ola', 'ops', 'At three', { thread: hers });
-    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    await becomes(() => badge(kari, '.to-threads'), 1);
     await setFocus(kari, true);
-    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await becomes(() => badge(kari, '.to-threads'), 0);
   });
 
   test('a thread opens at its first unread reply, and stays under its reader', limit, async () => {
     const first = await post('kari', 'ops', 'Any ideas?');
     await kari.open(`${node.url}/other`);
     const replies = await many(70, i => post('ola', 'ops', `idea ${i}`, { thread: first }));
-    await equals('the threads', () => badge(kari, '.to-threads'), 70);
+    await becomes(() => badge(kari, '.to-threads'), 70);
     await kari.page.keyboard.press('Control+k');
     await kari.page.keyboard.type('threads\n');
     await kari.page.getByRole('link', { name: /70 new/ }).click();
@@ -333,16 +328,16 @@ describe('with accounts', () => {
     await until('some are read', async () => await badge(kari, '.to-threads') < 70);
     const unread = await badge(kari, '.to-threads');
     await many(12, i => post('ola', 'ops', `more ${i}`, { thread: first }));
-    await equals('the threads', () => badge(kari, '.to-threads'), unread + 12);
+    await becomes(() => badge(kari, '.to-threads'), unread + 12);
     assert.ok(unread > 30 && await isInSight(kari, `#t-${replies[0]}`));
     const top = () => kari.page.locator('#panel-log').evaluate(log => log.scrollTop);
     await kari.page.locator('#panel-log').evaluate(log => log.scrollTo({ top: 77 }));
     await kari.page.locator('.side a[href="/other"]').click();
     await kari.page.locator('#panel').waitFor({ state: 'detached' });
     await kari.page.goBack();
-    await equals('the place', top, 77);
+    await becomes(top, 77);
     await kari.page.locator('#reply').pressSequentially('Thanks\n');
-    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await becomes(() => badge(kari, '.to-threads'), 0);
   });
 
   test('a mention that an edit adds to a reply is read in its thread', limit, async () => {
@@ -352,9 +347,9 @@ describe('with accounts', () => {
     await patch(kari, '/other');
     await kari.page.locator('#panel').waitFor({ state: 'detached' });
     await must(node, `PATCH /api/rooms/ops/messages/${reply}`, tokens.ola, { text: 'Monday, @kari' });
-    await equals('the threads', () => badge(kari, '.to-threads'), 1);
+    await becomes(() => badge(kari, '.to-threads'), 1);
     await patch(kari, `/ops/thread/${first}`);
-    await equals('the threads', () => badge(kari, '.to-threads'), 0);
+    await becomes(() => badge(kari, '.to-threads'), 0);
   });
 
   test('a full name means that person, and not the one with such a login', limit, async () => {
@@ -363,7 +358,7 @@ describe('with accounts', () => {
     const told = notices().length;
     await post('ola', 'ops', '@Kari Patel: tea?');
     const hers = (await must(node, 'POST /api/rooms/ops/messages', other, { text: '@kari Please come' })).number;
-    await equals('her notices', () => notices().slice(told).map(frame => frame[4].number), [hers]);
+    await becomes(() => notices().slice(told).map(frame => frame[4].number), [hers]);
     assert.match((await (await new Guest(node).signIn('patel')).open('/-/mentions')).html, /tea\?/);
     await kari.page.keyboard.type('@Kari Pa');
     await kari.page.getByRole('option', { name: /Kari Patel/ }).waitFor();
@@ -379,7 +374,7 @@ describe('with accounts', () => {
     await kari.page.locator('.results a', { hasText: 'What do you think' }).click();
     await until('the reply is in sight', () => isInSight(kari, `#t-${reply}`));
     await must(node, `DELETE /api/rooms/${room}/members/kari`, tokens.ola);
-    await equals('the page', () => kari.path(), '/');
+    await becomes(() => kari.path(), '/');
     for (const path of ['/-/threads', '/-/mentions']) {
       await kari.open(node.url + path);
       assert.doesNotMatch(await kari.page.content(), /The plan|What do you think/);

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { isAll } from '../../lib/scope.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -25,13 +26,7 @@ before(async () => {
   for (const [sender, text] of messages) await one.post('lobby', text, { sender });
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 /* Checks a page in both sizes and both colour schemes, then closes it. */
 async function look(tab) {

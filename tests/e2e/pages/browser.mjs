@@ -7,6 +7,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { json } from '../../lib/http.mjs';
 import { isAll, onlyInAll } from '../../lib/scope.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 let cluster, browser, one, two;
@@ -17,13 +18,7 @@ before(async () => {
   [one, two] = cluster.nodes;
 }, { timeout: deadline(60_000) });
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, { timeout: deadline(30_000) });
+after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
 const freshRoom = () => `room-${++rooms}`;
 const limit = { timeout: deadline(60_000) };

@@ -9,7 +9,7 @@ import { Cluster, top } from '../../lib/cluster.mjs';
 import { visit } from '../../lib/phoenix.mjs';
 import { onlyInAll } from '../../lib/scope.mjs';
 import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const phone = { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true };
@@ -19,10 +19,6 @@ const press = async (...keys) => { for (const key of keys) await tab.page.keyboa
 const type = text => tab.page.keyboard.type(text);
 const reaches = path => until(`the page is at ${path}`, async () => await tab.path() === path &&
   tab.page.locator(`#compose-form[action="${path}"]`).count());
-const becomes = (read, wanted) => until(`it is ${JSON.stringify(wanted)}`, async () => {
-  assert.deepEqual(await read(), wanted);
-  return true;
-});
 const offers = (list, ...labels) => becomes(() => tab.page.locator(`${list} [role=option] bdi`).allTextContents(), labels);
 const holds = text => becomes(() => tab.text, text);
 const clear = () => tab.box.fill('');

@@ -15,7 +15,8 @@ import { translated } from '../../lib/po.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { story } from '../../lib/story.mjs';
 import { addPerson, ask, enable, must, password, signIn } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 const step = story('a reminder outlives three failures', { ...limit, skip: NodeClock.skip });
@@ -44,14 +45,6 @@ const api = (person, what, body) => must(cluster.up[0], what, person.token, body
 const click = ({ page }, name, role = 'button') => page.getByRole(role, { name }).click();
 const shows = ({ page }, selector, hasText) => page.locator(selector, { hasText }).waitFor();
 const auditLog = async () => (await api(ada, 'GET /api/audit')).entries.map(one => one.text);
-
-function becomes(what, look, wanted) {
-  const isEqual = async () => {
-    assert.deepEqual(await look(), wanted);
-    return true;
-  };
-  return until(what, isEqual, 30_000, 100);
-}
 
 // ---- the app ----
 
@@ -105,7 +98,7 @@ async function assertRoom({ name, tab }, wanted) {
   });
   const { news, unread } = expected;
   const usual = { language: 'en', hasBox: false, due: 0, mark: 'none', news, unread };
-  await becomes(`${name} sees #news`, look, { ...usual, ...wanted });
+  await becomes(look, { ...usual, ...wanted }, 30_000);
 }
 
 async function assertTeamSees() {
@@ -113,8 +106,8 @@ async function assertTeamSees() {
   await assertRoom(ada, { rooms, hasBox: true, notice: '' });
   await assertRoom(ola, { rooms: [...rooms, 'Takeover'], notice: ONLY_MANAGERS });
   assert.doesNotMatch(JSON.stringify(ada.tab.received), /takeover/i);
-  await becomes('the app has heard everything', heardByApp, expected.heard);
-  await becomes('the audit log is complete', auditLog, expected.log);
+  await becomes(heardByApp, expected.heard, 30_000);
+  await becomes(auditLog, expected.log, 30_000);
 }
 
 async function htmlFor({ tab }, node, where) {
@@ -135,7 +128,7 @@ async function assertGuestSees() {
   await page.click('.to-later');
   await shows(gudrun, 'h1', de('Later'));
   const list = () => page.locator('.saved :is(.name bdi, .body, .todo b)').allTextContents();
-  await becomes('Later is right', list, later === 'none' ? [] : ['herald', NEWS, later]);
+  await becomes(list, later === 'none' ? [] : ['herald', NEWS, later], 30_000);
   await page.click('#side [href="/news"]');
   await shows(gudrun, `#m-${announcement}`, NEWS);
   assert.doesNotMatch(JSON.stringify(tab.received) + (await page.content()), HIDDEN);
@@ -195,11 +188,7 @@ before(async () => {
 }, limit);
 after(async () => {
   for (const socket of app.sockets) socket.ws.terminate();
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
+  await tearDown(browser, cluster);
 }, limit);
 
 step('a team has a guest, an app and an announcement room', async () => {
@@ -233,7 +222,7 @@ step('a team has a guest, an app and an announcement room', async () => {
     await person.page.goto(`${nodeOf(person).url}/news`);
     await enter(person);
   }
-  await becomes('the app is connected', heardByApp, []);
+  await becomes(heardByApp, [], 30_000);
 });
 
 step('the app posts, and the guest can only reply in its thread', async () => {
@@ -292,7 +281,7 @@ step('a restore undoes what happened after the backup', async () => {
   await api(gudrun, `DELETE /api/me/later/${announcement}`);
   await ada.tab.say('This will be lost');
   expected.heard.push('This will be lost');
-  await becomes('the app has heard it', heardByApp, expected.heard);
+  await becomes(heardByApp, expected.heard, 30_000);
 
   await restore(`${copies.dir}/backup`);
   for (const person of people) {
@@ -302,7 +291,7 @@ step('a restore undoes what happened after the backup', async () => {
     await person.tab.open(`${nodeOf(person).url}/news`);
   }
   // A restored chat replays nothing to an app.
-  await becomes('the app is connected again', heardByApp, expected.heard);
+  await becomes(heardByApp, expected.heard, 30_000);
   await carryOn('The chat is back');
   await assertAllSee();
 });
@@ -341,7 +330,7 @@ step('the guest is erased, and the others see a former member', async () => {
 
   await shows(ola, '#panel .who', 'Former member');
   await ola.page.locator('#guests').waitFor({ state: 'detached' });
-  await becomes('her name is gone', async () => (await ola.page.content()).match(/gudrun/i), null);
+  await becomes(async () => (await ola.page.content()).match(/gudrun/i), null, 30_000);
   await ada.page.click('[href$="show=log"]');
   await shows(ada, '#audit li:first-child', 'ada erased');
   assert.doesNotMatch(await ada.page.content(), /gudrun|takeover/i);
@@ -369,6 +358,5 @@ step('no disk, new backup or export has her data', async () => {
   const copies = await copyChat('after');
   assert.deepEqual(filesWith(copies, ...PERSONAL), []);
   assert.equal(filesWith(copies, REPLY).length, 3, 'each copy keeps her message');
-  for (const node of cluster.nodes)
-    await becomes(`${node.name} has forgotten her`, () => filesWith(node, ...PERSONAL), []);
+  for (const node of cluster.nodes) await becomes(() => filesWith(node, ...PERSONAL), [], 30_000);
 });

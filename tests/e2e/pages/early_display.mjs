@@ -6,6 +6,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { hold, inSight, prepare, release } from '../../lib/held_frames.mjs';
 import { Guest, addPerson, enable, must, operate } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -19,13 +20,7 @@ before(async () => {
   for (const room of ['lobby', 'tea']) await node.post(room, `first in ${room}`);
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 async function visit(path, options, cookie) {
   const tab = await browser.tab({ ...options, isPatient: true });

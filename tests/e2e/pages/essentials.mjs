@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addPerson, addRooms, must, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -27,13 +28,7 @@ before(async () => {
   }));
 }, limit);
 
-after(async () => {
-  try {
-    for (const { browser } of people) await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(...people.map(person => person.browser), cluster), limit);
 
 for (const person of people) {
   test(`${person.kind}: sends one line, and two`, limit, async () => {

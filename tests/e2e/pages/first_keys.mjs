@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -15,13 +16,7 @@ before(async () => {
   browser = await Browser.start({ kind: 'chromium' });
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 /* Runs `act` while the next page waits for its main script. Then waits until that page is live. */
 async function beforeScript(tab, act) {

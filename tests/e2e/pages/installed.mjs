@@ -10,7 +10,8 @@ import { png, send, sendFiles } from '../../lib/files.mjs';
 import { request } from '../../lib/http.mjs';
 import { askForPasswords, Proxy } from '../../lib/proxy.mjs';
 import { addPerson, enable, password } from '../../lib/team.mjs';
-import { deadline, slow, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, slow, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const title = 'Tea "4" <two>', upright = { width: 390, height: 844 }, sideways = { width: 844, height: 390 };
@@ -48,13 +49,7 @@ before(async () => {
   await (await browser.visit(link.url, '/lobby', { name: 'Kari', like: { context } })).page.close();
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 /* Opens a window whose history has only this page, as a tap on a notification does. */
 async function launch(t, path, base = link.url) {
@@ -66,8 +61,7 @@ async function launch(t, path, base = link.url) {
   return tab;
 }
 
-const becomes = (what, read, wanted) => until(`${what} is ${wanted}`, async () => assert.equal(await read(), wanted) ?? true);
-const badge = (tab, count) => becomes('the badge', () => tab.page.evaluate(() => window.badge), count);
+const badge = (tab, count) => becomes(() => tab.page.evaluate(() => window.badge), count);
 const back = tab => tab.page.evaluate(() => history.back());
 
 async function assertInstallable({ devtools }) {
@@ -132,7 +126,7 @@ test('Back closes the viewer and the thread, and then leads to the list of rooms
     await page.locator('dialog[open]').waitFor();
     await back(tab);
     await page.locator('dialog').waitFor({ state: 'detached' });
-    await becomes('the path', () => tab.path(), '/lobby');
+    await becomes(() => tab.path(), '/lobby');
   }
   assert.equal(tab.named('live_patch').length, 1, 'the page has left the room');
   await back(tab);

@@ -6,6 +6,7 @@ import { View } from '../../lib/phoenix.mjs';
 import { translated } from '../../lib/po.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { Guest, addPerson, ask, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -35,13 +36,7 @@ before(async () => {
   [cluster, browser] = await Promise.all([startTeam({ nodes: 3, options }), Browser.start()]);
   [node] = cluster.nodes;
 }, limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await Promise.all([service?.stop(), cluster?.down()]);
-  }
-}, limit);
+after(() => tearDown(browser, service, cluster), limit);
 
 test('the choice comes first, then the browser, then ui.language', limit, async () => {
   const wanted = { 'de-AT': 'de', 'tlh, fr;q=0.5, ru;q=0.8': 'ru', en: 'en', tlh: 'es', '': 'es' };

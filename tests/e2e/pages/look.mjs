@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -15,13 +16,7 @@ before(async () => {
   [one] = cluster.nodes;
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 const visit = (path, name, options) => browser.visit(one.url, path, { name, ...options });
 

@@ -10,6 +10,7 @@ import { request } from '../../lib/http.mjs';
 import { NodeClock } from '../../lib/node_clock.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { addPerson, enable, Guest, must, password, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000), skip: NodeClock.skip };
@@ -126,7 +127,7 @@ describe('a page that has moved', () => {
     for (const tab of browser.tabs) await tab.context.close();
     reach(home, near, far);
   });
-  after(() => Promise.all([browser?.stop(), cluster?.down(), service?.stop()]));
+  after(() => tearDown(browser, cluster, service));
 
   test("posts a room's plain form at its new node, and brings its draft", limit, async () => {
     const tab = await visit('/lobby');

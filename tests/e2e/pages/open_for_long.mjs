@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addRooms, must, startTeam, tokenOf } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const isLong = process.env.LIVETEA_LONG === '1';
 const MESSAGES = isLong ? 10_000 : 700,
@@ -24,13 +25,7 @@ before(async () => {
 
 afterEach(() => Promise.all(browser.tabs.map(tab => tab.context.close())));
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await team?.down();
-  }
-}, limit);
+after(() => tearDown(browser, team), limit);
 
 const post = async (room, name, more) =>
   (
@@ -104,14 +99,8 @@ async function visit(room, name, options) {
 }
 
 const setHidden = (tab, hidden) => tab.page.evaluate(is => window.setHidden(is), hidden);
-const equals = (what, read, wanted) =>
-  until(what, async () => {
-    assert.deepEqual(await read(), wanted);
-    return true;
-  });
 const hasUnread = (tab, count) =>
-  equals(
-    'the title has the count',
+  becomes(
     async () => /^\((\S+)\)/.exec(await tab.title)?.[1] ?? '0',
     count > 99 ? '99+' : `${count}`,
   );
@@ -141,8 +130,7 @@ async function scroll(tab, by) {
 async function readDown(tab, numbers, unreadAfter = 0) {
   for (let at = 0; at < numbers.length - 1; at += BATCH) {
     const next = numbers.slice(at, at + BATCH + 1);
-    await equals(
-      'the next messages follow',
+    await becomes(
       async () => (await loaded(tab)).filter(number => number >= next[0] && number <= next.at(-1)),
       next,
     );
@@ -203,8 +191,8 @@ test('a hidden, scrolled tab keeps its place across a new connection', limit, as
   do {
     assert.ok(numbers.length < 300, 'the tab removes lines');
     for (let i = 0; i < 10; i++) numbers.push(await post('hole', i % 2 ? 'Ola' : 'Maja'));
-    await equals('the messages arrive', async () => (await loaded(tab)).at(-1), numbers.at(-1));
-    await equals('no frame waits', () => tab.page.evaluate(() => window.waitingFrames.size), 0);
+    await becomes(async () => (await loaded(tab)).at(-1), numbers.at(-1));
+    await becomes(() => tab.page.evaluate(() => window.waitingFrames.size), 0);
   } while ((await loaded(tab)).includes(numbers.at(-51)));
   await tab.backSince(await tab.cut());
   await setHidden(tab, false);
@@ -223,7 +211,7 @@ test('a room that a thread covers stays small, and keeps its place', limit, asyn
   await until('lines are removed', async () => (await loaded(tab)).length <= 220);
   await tab.page.goBack();
   await tab.page.locator('#log').waitFor();
-  await equals('the place is the same', () => inSight(tab), place);
+  await becomes(() => inSight(tab), place);
   // The button appears only if the first messages came in a burst.
   await until('no button has a wrong count', async () =>
     /^(250 new messages)?$/.test(await tab.page.locator('#missed').innerText()),
@@ -245,7 +233,7 @@ test('a hidden tab counts in its title, and its return does not read all', limit
   await setHidden(tab, true);
   const numbers = await fill('title', 75, [tab]);
   await hasUnread(tab, 75);
-  await equals('no frame waits', () => tab.page.evaluate(() => window.waitingFrames.size), 0);
+  await becomes(() => tab.page.evaluate(() => window.waitingFrames.size), 0);
   await tab.page.locator('#missed:not([data-count="0"])').waitFor({ state: 'attached' });
   await tab.page.evaluate(() => {
     const { now } = Date;

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addPerson, addRooms, must, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -64,7 +65,7 @@ before(async () => {
   for (const login in people) await must(node, `PUT /api/rooms/tea/members/${login}`, token);
   tab = await browser.visit(node.url, '/tea', { name: 'Kari', team: cluster });
 }, limit);
-after(() => Promise.all([browser?.stop(), cluster?.down()]), limit);
+after(() => tearDown(browser, cluster), limit);
 
 async function linksOf(text) {
   const body = tab.page.locator(await say(text));

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { BusyTeam } from '../../lib/busy_team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -40,13 +41,7 @@ before(async () => {
   await tab.say('Hello'); // which leads from the first unread message to the end
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await team?.cluster.down();
-  }
-}, limit);
+after(() => tearDown(browser, team?.cluster), limit);
 
 async function open(path) {
   await tab.page.evaluate(to => window.liveSocket.js().patch(to), path);

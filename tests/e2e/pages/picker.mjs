@@ -5,7 +5,8 @@ import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { openPage } from '../../lib/subscribers.mjs';
 import { addPerson, ask, Guest, must, operate, password, signIn, startTeam, tokenOf } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 const names = { sam: 'Samuel', lee: 'Leonie', slee: 'Sam Lee', pn: 'Priya Nair', lh: 'Luis Heredia', mc: 'Mark Chen', sato: '佐藤健太',
@@ -15,10 +16,6 @@ let cluster, node, browser, kari, sam, tab;
 
 const press = async (...keys) => { for (const key of keys) await tab.page.keyboard.press(key); };
 const type = text => tab.page.keyboard.type(text);
-const becomes = (read, wanted) => until(`it is ${JSON.stringify(wanted)}`, async () => {
-  assert.deepEqual(await read(), wanted);
-  return true;
-});
 const offers = (list, ...labels) => becomes(() => tab.page.locator(`${list} [role=option] bdi`).allTextContents(), labels);
 const chips = (...labels) => becomes(() => tab.page.locator('.picked bdi').allTextContents(), labels);
 const create = async (name, ...members) => (await must(node, 'POST /api/rooms', kari, { name, private: true, members })).room;
@@ -46,13 +43,7 @@ before(async () => {
   browser = await Browser.start();
 }, limit);
 afterEach(() => tab?.context.close(), limit);
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('without JavaScript, a whole name chooses its person, and nobody if it is in doubt', limit, async () => {
   const room = await create('Plain'), guest = await new Guest(node).signIn('kari');

@@ -11,6 +11,7 @@ import { Cluster, top } from '../../lib/cluster.mjs';
 import { attribute, element, escape, tags, textOf } from '../../lib/html.mjs';
 import { assertError, cookieOf, json, postForm, postJson, raw, request, statusOf } from '../../lib/http.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 let cluster, node; // a node without a rate limit
@@ -22,7 +23,7 @@ before(async () => {
   [node] = cluster.nodes;
   [limited] = other.nodes;
 }, { timeout: deadline(60_000) });
-after(() => Promise.all([cluster?.down(), other?.down()]), { timeout: deadline(30_000) });
+after(() => tearDown(cluster, other), { timeout: deadline(30_000) });
 
 const say = (room, fields, headers) => postJson(`${node.url}/api/rooms/${room}/messages`, fields, headers);
 const get = (where, options) => request(node.url + where, options);

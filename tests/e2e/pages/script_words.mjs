@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { ESLint } from 'eslint';
 import { Browser } from '../../lib/browser.mjs';
 import { must, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -44,13 +45,7 @@ describe('a reader who changes their language', () => {
     await must(node, 'PATCH /api/me', kari, { language: 'en-XA' });
     await tab.open(`${node.url}/lobby`);
   }, limit);
-  after(async () => {
-    try {
-      await browser?.stop();
-    } finally {
-      await cluster?.down();
-    }
-  }, limit);
+  after(() => tearDown(browser, cluster), limit);
 
   test('gets values as plain text', limit, async () => {
     const typed = '<b>%s $& %%';

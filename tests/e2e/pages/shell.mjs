@@ -11,6 +11,7 @@ import { request } from '../../lib/http.mjs';
 import { mustAskRoom } from '../../lib/requests.mjs';
 import { onlyInAll } from '../../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -70,13 +71,7 @@ before(async () => {
   await kari.mark();
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('search is beside the sidebar; results are formatted, and every word is marked', limit, async () => {
   await go(kari, '/-/search', 'Search');

@@ -7,6 +7,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
 import { json } from '../../lib/http.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 let cluster, browser, node;
@@ -41,13 +42,7 @@ before(async () => {
   [browser] = await Promise.all([Browser.start(), node.start().ready()]);
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, { timeout: deadline(30_000) });
+after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
 /* Returns the day lines and times of the log in order. */
 const times = tab => tab.page.locator('#messages :is(.day, time)').allInnerTexts();

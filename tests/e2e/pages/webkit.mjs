@@ -7,6 +7,7 @@ import { place, sample, tone, withExif } from '../../lib/file_sender.mjs';
 import { download, upload } from '../../lib/files.mjs';
 import { story } from '../../lib/story.mjs';
 import { addPerson, addRooms, must, password, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { until } from '../../lib/wait.mjs';
 import { keys, noWebKit, WebKit } from '../../lib/webkit.mjs';
 
@@ -47,10 +48,7 @@ describe('WebKit', { skip: noWebKit }, () => {
     tab = await WebKit.start();
   });
 
-  after(async () => {
-    await tab?.stop();
-    await cluster?.down();
-  });
+  after(() => tearDown(tab, cluster));
 
   afterEach(async () => assert.deepEqual(await tab.evaluate(() => window.errors.splice(0)), []));
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addPerson, must, password, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -26,10 +27,7 @@ before(async () => {
   await tab.page.keyboard.press('Enter');
   await tab.connected();
 }, limit);
-after(async () => {
-  await browser?.stop();
-  await cluster?.down();
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('<!channel> mentions the room, and the same word in a log does not', limit, async () => {
   await hook('logs', { text: 'quiet @channel', mrkdwn: false });

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { hold, prepare, release } from '../../lib/held_frames.mjs';
 import { Guest, addPerson, must, operate, password, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -41,10 +42,7 @@ before(async () => {
   for (const [login, name, role] of [['kari', 'Kari N', 'admin'], ['ola', 'Ola H'], ['per', 'Per <B>'], ['zed', 'Anna Z']])
     tokens[login] = await addPerson(cluster, login, { name, role });
 }, limit);
-after(async () => {
-  await cluster?.down();
-  await browser?.stop();
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('two clicks star or mute a room, and the keyboard leaves it', limit, async t => {
   await create('tea');

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { addPerson, ask, Guest, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -56,10 +57,7 @@ before(async () => {
   tab = await browser.visit(node.url, '/lobby', { name: 'Ola', team: cluster });
   ({ page } = tab.expectsLoss());
 }, limit);
-after(async () => {
-  await browser?.stop();
-  await cluster?.down();
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('a member calls everybody by default, but not in an announcement room', limit, async () => {
   const old = await say(ola, 'news', 'Hello');

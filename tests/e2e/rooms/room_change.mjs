@@ -5,6 +5,7 @@ import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
 import { Browser } from '../../lib/browser.mjs';
 import { hold, inSight, prepare, release } from '../../lib/held_frames.mjs';
 import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -18,7 +19,7 @@ describe('from a private room', () => {
     token = await addPerson(cluster, 'kari');
     ({ cookie } = await new Guest(node).signIn('kari'));
   }, limit);
-  after(() => Promise.all([browser?.stop(), cluster?.down()]), limit);
+  after(() => tearDown(browser, cluster), limit);
 
   const write = (room, text) => must(node, `POST /api/rooms/${room}/messages`, token, { text });
   const messagesIn = async room => (await must(node, `GET /api/rooms/${room}/messages`, token)).messages;

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { send, upload } from '../../lib/files.mjs';
 import { addPerson, ask, Guest, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -46,10 +47,7 @@ before(async () => {
   tab = await browser.visit(node.url, '/lobby', { name: 'Ola', team: cluster });
   ({ page } = tab.expectsLoss());
 }, limit);
-after(async () => {
-  await browser?.stop();
-  await cluster?.down();
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('only managers post announcements; everybody reacts and replies', limit, async () => {
   await create('news', ['ola'], { announcement: true });

@@ -9,6 +9,7 @@ import { request } from '../../lib/http.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { message, reaction, room, ts, user, writeFolder } from '../../lib/slack_export.mjs';
 import { Guest, ask, must, operate, password, signIn } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) }, day = '2024-03-04.json', slack = 'https://acme.slack.com';
@@ -57,13 +58,7 @@ before(async () => {
   browser = await Browser.start();
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test('mentions before a first message, addresses and emails keep their words', limit, async () => {
   assert.equal((await find('general', 'ask')).text, 'ask @slackbot, @fenna or @nemo');

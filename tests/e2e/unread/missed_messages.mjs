@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -15,13 +16,7 @@ describe('missed messages', () => {
     [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
     [one, two] = cluster.nodes;
   }, limit);
-  after(async () => {
-    try {
-      await browser?.stop();
-    } finally {
-      await cluster?.down();
-    }
-  }, { timeout: deadline(30_000) });
+  after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
   const freshRoom = () => `room-${++rooms}`;
   const post = (room, text) => one.post(room, text, { sender: 'Maja' });

@@ -9,7 +9,8 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { addPerson, Guest, must, password, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const tokens = {};
@@ -38,10 +39,6 @@ async function signIn(login, at = tab, path = '/tea') {
   await at.connected();
 }
 
-const equals = (what, read, wanted) => until(what, async () => {
-  assert.deepEqual(await read(), wanted);
-  return true;
-});
 const say = (room, text, more) => must(node, `POST /api/rooms/${room}/messages`, tokens.ola, { id: randomUUID(), text, ...more });
 const press = (name, at = tab) => at.page.getByRole('button', { name, exact: true }).click();
 const reads = (text, at = tab) => at.page.getByText(text).waitFor();
@@ -111,14 +108,7 @@ before(async () => {
   deliver = data => cdp.send('ServiceWorker.deliverPushMessage', { origin: node.url, registrationId, data });
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-    await service?.stop();
-  }
-}, limit);
+after(() => tearDown(browser, cluster, service), limit);
 
 test('a device is turned on at the bell, a mention is pushed and shown once, and a click opens it', limit, async () => {
   assert.deepEqual(requests, []);
@@ -136,7 +126,7 @@ test('a device is turned on at the bell, a mention is pushed and shown once, and
     document.hasFocus = () => false;
     dispatchEvent(new Event('blur'));
   });
-  await equals('the page is not active', () => lastLook().active, false);
+  await becomes(() => lastLook().active, false);
   const { number } = await say('ops', '@kari <b>lunch</b>?'), { text } = await device.next();
   await push(text);
   await push(text);
@@ -151,7 +141,7 @@ test('a device is turned on at the bell, a mention is pushed and shown once, and
 
   const reply = await say('ops', '@kari at noon', { thread: number });
   await page.locator('.side a[href="/tea"]').click();
-  await equals('the draft is kept', () => tab.text, 'half a thought');
+  await becomes(() => tab.text, 'half a thought');
   await push((await device.next()).text);
   await click('@kari at noon');
   await page.locator(`#t-${reply.number}`).waitFor();
@@ -172,11 +162,11 @@ test('pushes show while a page has the focus, and close when their message is re
   await about('ops', 'third', { thread: first });
   assert.deepEqual(await shown(), ['ola: first', 'ola: second', 'ola: third']);
   await page.locator('.side a[href="/ops"]').click();
-  await equals('the replies are left', shown, ['ola: second', 'ola: third']);
+  await becomes(shown, ['ola: second', 'ola: third']);
   await must(node, `DELETE /api/rooms/ops/messages/${removed}`, tokens.ola);
-  await equals('one reply is left', shown, ['ola: third']);
+  await becomes(shown, ['ola: third']);
   await page.locator(`#m-${first} a[href*="/thread/"]`).first().click();
-  await equals('none is left', shown, []);
+  await becomes(shown, []);
 });
 
 test('a conversation has one notification, that of its newest message', limit, async () => {
@@ -246,7 +236,7 @@ test('an open page subscribes again when the server has dropped its subscription
   await until('it is subscribed again', async () => (await state()).subscription);
   await page.locator('#bell-button').click();
   await reads('Notifications are on for this device.');
-  await equals('nothing is offered', () => page.locator('#bell-device button').isVisible(), false);
+  await becomes(() => page.locator('#bell-device button').isVisible(), false);
 });
 
 test('quiet hours and the hidden text are saved, also without JavaScript', limit, async () => {
@@ -284,19 +274,19 @@ test('the bell has the same choice on all devices, and an iPhone is told what it
   const stored = async () => (await must(node, 'GET /api/rooms', tokens.kari)).rooms.find(room => room.name === 'tea').notify;
   for (const [title, value] of [['Mentions and replies', 'mentions'], ['Nothing', 'nothing'], ['Mentions and replies', 'mentions'], ['All messages', 'all']]) {
     await press(title, phone);
-    await equals('the menu shows it', chosen, [title]);
+    await becomes(chosen, [title]);
     assert.deepEqual([await stored(), await phone.hint], [value, '']);
   }
   await press('Notifications');
   await press('Nothing');
-  await equals('the phone shows it', chosen, ['Nothing']);
+  await becomes(chosen, ['Nothing']);
   await phone.page.locator('#bell-button .i-bell-off').waitFor();
 
   await phone.open(`${node.url}/other`);
   await press('Notifications', phone);
   await reads('Join this room first', phone);
   await press('Join this room', phone);
-  await equals('a member can choose', chosen, ['Mentions and replies']);
+  await becomes(chosen, ['Mentions and replies']);
   await phone.page.getByRole('link', { name: 'Notification settings and help' }).click();
   await reads('only if you open the chat from its Home Screen', phone);
   await phone.page.locator('#iphone').getByText('Add to Home Screen').waitFor();
@@ -327,14 +317,14 @@ test('after three minutes without input a page stops reading, until the next inp
   await idle.open(`${node.url}/other`);
   const looked = () => idle.named('look').at(-1)?.[4];
   const first = await say('other', 'seen');
-  await equals('it reads', looked, { number: first.number, away: false, active: true });
+  await becomes(looked, { number: first.number, away: false, active: true });
   await idle.page.evaluate(() => window.beIdle());
-  await equals('it is idle', looked, { number: 0, away: true, active: false });
+  await becomes(looked, { number: 0, away: true, active: false });
   const { number } = await say('other', '@kari unseen');
   await idle.sees('@kari unseen');
   await until('her device gets it', () => device.pushes.some(({ payload }) => payload.notification.body === '@kari unseen'));
   await idle.page.mouse.move(600, 300);
-  await equals('it reads again', looked, { number, away: false, active: true });
+  await becomes(looked, { number, away: false, active: true });
   await idle.page.close();
 });
 

@@ -6,7 +6,8 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
 import { isAll } from '../../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
@@ -30,19 +31,7 @@ before(async () => {
   old = await fill('old', 400);
 }, limit);
 
-after(async () => {
-  try {
-    for (const browser of [chromium, firefox]) await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
-
-const equals = (what, read, wanted) => until(`${what} is ${wanted}`, async () => {
-  const is = await read();
-  if (is === wanted) return true;
-  throw new Error(`it is ${is}`);
-});
+after(() => tearDown(chromium, firefox, cluster), limit);
 
 /* The messages whose end is in sight, with their place on the screen. */
 const inSight = tab => tab.page.locator('#log').evaluate(log => {
@@ -62,13 +51,13 @@ const scroll = async (tab, by) => {
 const patch = (tab, path) => tab.page.evaluate(to => window.liveSocket.js().patch(to), path);
 const enter = async (tab, room) => {
   await tab.page.locator(`.side a[href="/${room}"]`).click();
-  await equals('the room', () => tab.path(), `/${room}`);
+  await becomes(() => tab.path(), `/${room}`);
 };
 const requests = tab => ['older', 'newer', 'around'].flatMap(name => tab.events(name)).length;
 const sign = (tab, room, kind) => tab.page.locator(`.side a[href="/${room}"] .${kind}`).evaluate(element =>
   (getComputedStyle(element).display === 'none' ? 0 : Number(getComputedStyle(element, '::before').content.replace(/\D/g, ''))));
 const titleCount = async tab => Number(/^\((\d+)/.exec(await tab.title)?.[1] ?? 0);
-const hasUnread = (tab, count) => equals('the count in the title', () => titleCount(tab), count);
+const hasUnread = (tab, count) => becomes(() => titleCount(tab), count);
 /* Waits until exactly the messages below those in sight are unread. */
 const hasReadInSight = async (tab, numbers) =>
   hasUnread(tab, numbers.length - 1 - numbers.indexOf((await inSight(tab)).at(-1).number));
@@ -82,7 +71,7 @@ async function reader(room, { browser = chromium, ...options } = {}) {
   await fill(room, 3);
   const tab = await browser.visit(one.url, `/${room}`, { name: 'Kari', ...options });
   await patch(tab, '/lobby');
-  await equals('the room', () => tab.path(), '/lobby');
+  await becomes(() => tab.path(), '/lobby');
   return tab;
 }
 
@@ -98,7 +87,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
     const next = numbers[numbers.indexOf((await inSight(tab)).at(-1).number) + 1];
     await enter(tab, 'lobby'); // at once
     await enter(tab, room);
-    await equals('the "New" line', () => tab.page.locator('#missed').getAttribute('data-line'), `${next}`);
+    await becomes(() => tab.page.locator('#missed').getAttribute('data-line'), `${next}`);
     await shows(tab, next);
     await tab.page.locator('.jump a').dispatchEvent('click');
     await hasUnread(tab, 0);
@@ -119,7 +108,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
     await shows(tab, old[20]);
     await scroll(tab, 333);
     const [second] = await inSight(tab);
-    await equals('the saved place', () => tab.page.evaluate(() => history.state.place?.number), second.number);
+    await becomes(() => tab.page.evaluate(() => history.state.place?.number), second.number);
     await tab.page.evaluate(() => history.back());
     await isAt(tab, place);
     await tab.page.evaluate(() => history.forward());
@@ -261,7 +250,7 @@ test('the number leaves the address when the reader reaches the end', limit, asy
   assert.equal(await tab.path(), `/old/${old[100]}`);
   await tab.type('three weeks later');
   await tab.page.keyboard.press('Enter');
-  await equals('the address', () => tab.path(), '/old');
+  await becomes(() => tab.path(), '/old');
   await tab.sees('three weeks later');
   await tab.page.reload();
   await tab.connected();

@@ -5,7 +5,8 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { addPerson, must, password, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const DESK = { width: 1366, height: 768 };
@@ -19,11 +20,6 @@ const say = async (room, text, more, login = 'ola') =>
 const button = name => page.getByRole('button', { name, exact: true });
 const row = name => page.locator(`#side a[href="/${name}"]`);
 const topOf = async locator => (await locator.boundingBox()).y;
-const becomes = (read, expected) =>
-  until(`it is ${expected}`, async () => {
-    assert.deepEqual(await read(), expected);
-    return true;
-  });
 const hasTitle = (title, one = tab) => becomes(() => one.title, `${title} - Live Tea`);
 const hasIcon = name =>
   becomes(
@@ -91,9 +87,7 @@ before(async () => {
   await page.keyboard.press('Enter');
   await tab.connected();
 }, limit);
-after(async () => {
-  await browser?.stop().finally(() => cluster?.down());
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 test(
   'a mention in a room that is scrolled away gets a badge, a sign and a notice',
