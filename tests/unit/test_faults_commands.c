@@ -128,8 +128,9 @@ static int make_all(void **state)
     (void)state;
     scratch_make(root, "faults");
     snprintf(path, sizeof path, "%s/it", root);
-    shell("tar xzf '%s/three.tar.gz' -C %s && mv %s/tea-1/data %s/node && chmod 700 %s/node",
-          FIXTURES, root, root, root, root);
+    assert_int_equal(setenv("ARCHIVE", FIXTURES "/three.tar.gz", 1), 0);
+    shell("tar xzf \"$ARCHIVE\" -C %s && mv %s/tea-1/data %s/node && chmod 700 %s/node", root, root,
+          root, root);
     take_history(cluster, &meta);
     make_behind(cluster);
     make_backup(cluster, &meta);
