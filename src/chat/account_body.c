@@ -65,7 +65,7 @@ static bool read_number(uint64_t *number, const struct body_field *field, struct
 static bool read_field(struct account_body *body, const struct body_field *field, struct slice text)
 {
     void *value = (char *)body + field->value.offset;
-    uint64_t number;
+    uint64_t number = 0;
     if (text.len == 0 && field->may_be_empty) return true;
     if (field->type == BODY_HEX) return slice_to_bytes(text, value, field->value.size);
     if (body_field_is_number(field)) {

@@ -17,7 +17,7 @@
 
 enum { HISTORY = 40, TOLD_MAX = 4096 };
 
-static const uint8_t cluster[16] = "one cluster's 16";
+static const uint8_t cluster[] = "one cluster's 16";
 static const struct chat_limits limits = {.text_code_points_max = 100};
 
 /* ---- a node: its chat, its machine, and what it was told ---- */
@@ -256,7 +256,7 @@ static void a_manifest_says_where_the_history_stands(void **state)
     assert_int_equal(manifest_decode(&manifest, slice_make(bytes, sizeof bytes), NULL), 0);
     assert_true(manifest.index == 7 && manifest.number == 14 && manifest.at_ms == 1014);
     assert_memory_equal(&manifest.digest, &one.chat.digest, sizeof manifest.digest);
-    assert_memory_equal(manifest.cluster, cluster, sizeof cluster);
+    assert_memory_equal(manifest.cluster, cluster, sizeof manifest.cluster);
     assert_int_equal(one.manifest_number, 14);
     one.raft.last_applied = 9; /* entries of raft's own: a barrier, a change */
     take(&one, bytes);

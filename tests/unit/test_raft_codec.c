@@ -30,9 +30,9 @@ static void encode(const struct raft_message *message)
 /* One of each kind, with another number in each field. */
 static struct raft_message message_of(int kind)
 {
-    static char command[16] = "first, of sixtee", barrier[8], data[5] = "shot!";
+    static char command[] = "first, of sixtee", barrier[8], data[] = "shot!";
     static struct raft_entry entries[] = {
-        {.term = 7, .type = RAFT_COMMAND, .buf = {.base = command, .len = sizeof command}},
+        {.term = 7, .type = RAFT_COMMAND, .buf = {.base = command, .len = sizeof command - 1}},
         {.term = 8, .type = RAFT_BARRIER, .buf = {.base = barrier, .len = sizeof barrier}}};
     static char first[] = "tea-1=10.0.0.11:7000", second[] = "tea-2=10.0.0.12:7000";
     static struct raft_server servers[] = {{.id = 11, .address = first, .role = RAFT_VOTER},
@@ -72,7 +72,7 @@ static struct raft_message message_of(int kind)
                               .last_term = 5,
                               .conf = {.servers = servers, .n = 2},
                               .conf_index = 77,
-                              .data = {.base = data, .len = sizeof data}}},
+                              .data = {.base = data, .len = sizeof data - 1}}},
         {.type = RAFT_TIMEOUT_NOW,
          .timeout_now = {.term = 12, .last_log_index = 103, .last_log_term = 9}}};
     return messages[kind];
