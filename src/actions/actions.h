@@ -30,11 +30,6 @@ extern const struct action action_enable, action_add, action_set_role, action_de
     action_activate, action_erase, action_make_reset_link, action_invite, action_revoke,
     action_add_bot, action_remove_bot, action_remove_picture, action_name_team, action_invite_team,
     action_make_logged_link, action_end_logged_links;
-/* Is it an unused link from action_make_logged_link? */
-bool is_logged_link(const struct credential *link, const struct token_keys *keys);
-/* Was it such a link under a secret that the cluster no longer has? `token` must be the link's. */
-bool is_link_of_old_secret(const struct credential *link, struct slice token,
-                           const struct token_keys *keys);
 /* The same two for bots, but also in an open cluster. */
 extern const struct action action_add_program, action_remove_program;
 /* following.c */
@@ -69,6 +64,19 @@ void deleting_add_exceptions(struct buf *out, const struct catalog *catalog, uin
 /* Appends sentences about what the rule requires, and who falls short of it. */
 void rule_add_summary(struct buf *out, const struct accounts *accounts, enum sign_in_rule rule,
                       uint8_t language);
+
+/* ---- logged_links.c ---- */
+
+/* Derives the link's secret from `key`, a secret of the cluster, and sets the link's digest. */
+void derive_logged_link(uint8_t secret[CREDENTIAL_SECRET_SIZE], struct credential *link,
+                        struct slice key);
+/* Is it an unused invitation for an administrator? */
+bool is_admin_link(const struct credential *link);
+/* Is it an unused link from action_make_logged_link? */
+bool is_logged_link(const struct credential *link, const struct token_keys *keys);
+/* Was it such a link under a secret that the cluster no longer has? `token` must be the link's. */
+bool is_link_of_old_secret(const struct credential *link, struct slice token,
+                           const struct token_keys *keys);
 
 /* ---- shared by the actions; each fails the task if it returns false ---- */
 

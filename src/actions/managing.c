@@ -89,49 +89,6 @@ static void add_lobby(struct task *task)
     task_add_in(task, EVENT_ROOM_DEFAULT_SET, lobby, slice_of("yes"));
 }
 
-/* The end of a logged link, in base64url. It is part of the secret, so nobody can drop it. */
-static const char logged_suffix[] = "FromALog";
-
-/* A link for the log has a secret that follows from the cluster's. So every leader can tell it from
- * the links that commands have printed, which must keep working. Sets the link's digest. */
-static void derive_secret(uint8_t secret[CREDENTIAL_SECRET_SIZE], struct credential *link,
-                          struct slice key)
-{
-    uint8_t code[SHA256_SIZE];
-    LOCAL_BUF(label, 64);
-    buf_printf(&label, "logged link %lld", (long long)link->ends_ms);
-    crypto_hmac(code, key, (struct slice[]){buf_slice(&label)}, 1);
-    memcpy(secret, code, CREDENTIAL_SECRET_SIZE);
-    LOCAL_BUF(suffix, CREDENTIAL_SECRET_SIZE);
-    if (crypto_base64url_decode(&suffix, slice_from(logged_suffix)))
-        memcpy(secret + CREDENTIAL_SECRET_SIZE - suffix.len, suffix.at, suffix.len);
-    crypto_sha256(link->digest, (struct slice[]){slice_make(secret, CREDENTIAL_SECRET_SIZE)}, 1);
-}
-
-static bool is_admin_link(const struct credential *link)
-{
-    return link->kind == CREDENTIAL_INVITATION && link->role == ROLE_ADMIN && link->uses_left > 0;
-}
-
-bool is_logged_link(const struct credential *link, const struct token_keys *keys)
-{
-    uint8_t secret[CREDENTIAL_SECRET_SIZE];
-    struct credential derived = *link;
-    if (!is_admin_link(link)) return false;
-    for (size_t i = 0; i < 2 && keys->secrets[i].len > 0; i++) {
-        derive_secret(secret, &derived, keys->secrets[i]);
-        if (memcmp(derived.digest, link->digest, SHA256_SIZE) == 0) return true;
-    }
-    return false;
-}
-
-bool is_link_of_old_secret(const struct credential *link, struct slice token,
-                           const struct token_keys *keys)
-{
-    struct slice suffix = slice_skip(token, CREDENTIAL_TOKEN_LEN - strlen(logged_suffix));
-    return slice_is(suffix, logged_suffix) && is_admin_link(link) && !is_logged_link(link, keys);
-}
-
 /* Revokes the actor's links for administrators that may lie in logs: with "replace", all. */
 static void plan_end_links(struct task *task)
 {
@@ -158,7 +115,7 @@ static void plan_enable(struct task *task)
     if (is_for_log || params_flag(&task->params, "replace")) plan_end_links(task);
     if (task->steps_count == TASK_STEPS_MAX) return; /* the caller repeats it, to revoke the rest */
     struct credential *link = add_invitation(task, ROLE_ADMIN, 1, INVITATION_DEFAULT_S);
-    if (is_for_log) derive_secret(task->secret, link, task->tables.keys->secrets[0]);
+    if (is_for_log) derive_logged_link(task->secret, link, task->tables.keys->secrets[0]);
 }
 
 /* ---- people ---- */
