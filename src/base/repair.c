@@ -50,3 +50,21 @@ void repair_controls(struct buf *text, size_t start)
     }
     text->len = len;
 }
+
+void repair_line(struct buf *out, struct slice text, size_t code_points_max)
+{
+    size_t count = 0;
+    bool has_gap = false;
+    while (text.len > 0 && count + has_gap < code_points_max) {
+        struct slice from = text;
+        uint32_t point = text_next(&text);
+        if (point <= ' ' || (point >= 0x7f && point <= 0x9f)) {
+            has_gap = count > 0;
+            continue;
+        }
+        if (has_gap) buf_add_char(out, ' ');
+        buf_add(out, slice_first(from, from.len - text.len));
+        count += 1 + (size_t)has_gap;
+        has_gap = false;
+    }
+}

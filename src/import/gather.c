@@ -1,4 +1,5 @@
 /* Reads all days of an export, and puts each message into the spool, or counts why not. */
+#include "base/repair.h"
 #include "base/text.h"
 #include "import/import.h"
 #include "slack/ids.h"
@@ -136,7 +137,7 @@ static void add_tool_name(struct buf *text, const struct json *message, const st
     if (text_blank(name) || slice_is(name, bot->wanted)) return;
     buf_init(&all, text->max);
     buf_add(&all, slice_of("**"));
-    texts_add_line(&all, name, NAME_CODE_POINTS_MAX);
+    repair_line(&all, name, NAME_CODE_POINTS_MAX);
     buf_add(&all, slice_of("**\n"));
     buf_add(&all, buf_slice(text));
     buf_close(text);

@@ -207,8 +207,6 @@ void texts_add_message(struct import *import, struct buf *out, const struct json
 void texts_add_mrkdwn(struct import *import, struct buf *out, struct slice mrkdwn);
 /* Appends the subject and text of a file that is an email. */
 void texts_add_email(struct buf *out, const struct json *file);
-/* Appends the text as one trimmed line without controls, cut to `code_points_max`. */
-void texts_add_line(struct buf *out, struct slice text, size_t code_points_max);
 
 /* ---- gather.c, replay.c ---- */
 

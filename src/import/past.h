@@ -50,7 +50,14 @@ struct past {
 /* Reads the backup of the options, if there is one. past_close is needed after an error, too. */
 int past_open(struct import *import);
 void past_close(struct past *past);
-/* Adds the event that past.chat has just taken. */
+/* Copies the events up to this time into the new history. */
+void past_copy(struct import *import, int64_t until_ms);
+
+/* ---- past_rows.c ---- */
+
+/* Adds the row of the event that past.chat has just taken. */
+struct past_row *past_add_row(struct past *past, uint64_t offset, size_t len);
+/* The same for an event that the backup lacks. Keeps a copy of its bytes. */
 void past_add(struct past *past, struct slice bytes);
 
 /* Returns the number of the message with this id or ts, or 0. */
@@ -59,8 +66,6 @@ uint64_t past_find_ts(const struct past *past, int64_t ts_us);
 /* Reads an event as it was, into `bytes`. After an error it sets import->failure, and returns
  * false. */
 bool past_get(struct import *import, uint64_t number, struct event *event, struct buf *bytes);
-/* Copies the events up to this time into the new history. */
-void past_copy(struct import *import, int64_t until_ms);
 
 /* The new number of an event that is copied. Other numbers stay. */
 static inline uint64_t past_new_number(const struct past *past, uint64_t number)

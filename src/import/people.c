@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/repair.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
 #include "chat/all_accounts.h"
@@ -151,7 +152,7 @@ static void take_name(char out[NAME_MAX_BYTES + 1], struct slice raw)
 {
     LOCAL_BUF(line, NAME_MAX_BYTES);
     LOCAL_BUF(name, NAME_MAX_BYTES);
-    texts_add_line(&line, raw, NAME_CODE_POINTS_MAX);
+    repair_line(&line, raw, NAME_CODE_POINTS_MAX);
     if (text_name(&name, buf_slice(&line))) text_copy(out, NAME_MAX_BYTES + 1, buf_slice(&name));
 }
 

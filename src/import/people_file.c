@@ -11,6 +11,7 @@
 #include "base/ascii.h"
 #include "base/encoding.h"
 #include "base/file.h"
+#include "base/repair.h"
 #include "base/text.h"
 #include "chat/all_accounts.h"
 #include "import/import.h"
@@ -26,7 +27,7 @@ static const char *const standing_names[STANDINGS] = {"left", "guest", "member",
 static void add_cell(struct buf *out, const char *text)
 {
     LOCAL_BUF(line, (size_t)4 * EMAIL_MAX);
-    texts_add_line(&line, slice_from(text), EMAIL_MAX);
+    repair_line(&line, slice_from(text), EMAIL_MAX);
     if (line.len > 0 && strchr("=+-@\"", line.at[0]) != NULL)
         buf_add_char(out, '\''); /* or a spreadsheet would run it */
     text_add_plain(out, buf_slice(&line));

@@ -2,6 +2,7 @@
  *
  * The backup's accounts and members stay, unless Slack has taken their access away since. */
 #include "base/clock.h"
+#include "base/repair.h"
 #include "base/text.h"
 #include "chat/all_accounts.h"
 #include "chat/room_rules.h"
@@ -258,7 +259,7 @@ static void set_title(struct import *import, const struct room *room)
     if (room->kind != ROOM_DIRECT) buf_add(&names, slice_from(room->slack_name));
     for (size_t i = 0; room->kind == ROOM_DIRECT && i < room->members_count; i++)
         buf_printf(&names, "%s%s", i == 0 ? "" : ", ", room->members[i]->login);
-    texts_add_line(&title, buf_slice(&names), ROOM_CODE_POINTS_MAX);
+    repair_line(&title, buf_slice(&names), ROOM_CODE_POINTS_MAX);
     if (!writer_in_room(import, room->creator, room, EVENT_ROOM_RENAMED, buf_slice(&title)))
         (void)writer_in_room(import, room->creator, room, EVENT_ROOM_RENAMED,
                              slice_of("Private room"));
@@ -297,7 +298,7 @@ static void describe(struct import *import, const struct room *room)
     LOCAL_BUF(text, JSON_TEXT_MAX);
     LOCAL_BUF(line, CHAT_TEXT_MAX);
     texts_add_mrkdwn(import, &text, slice_from(room->topic));
-    texts_add_line(&line, buf_slice(&text), DESCRIPTION_CODE_POINTS_MAX);
+    repair_line(&line, buf_slice(&text), DESCRIPTION_CODE_POINTS_MAX);
     struct slice topic = room->has_typed_topic ? slice_from(room->topic) : buf_slice(&line);
     if (topic.len > 0)
         (void)writer_in_room(import, room->creator, room, EVENT_ROOM_DESCRIBED, topic);

@@ -100,21 +100,3 @@ void texts_add_email(struct buf *out, const struct json *file)
     repair_controls(out, start);
     hide_file_addresses(out, start);
 }
-
-void texts_add_line(struct buf *out, struct slice text, size_t code_points_max)
-{
-    size_t count = 0;
-    bool has_gap = false;
-    while (text.len > 0 && count + has_gap < code_points_max) {
-        struct slice from = text;
-        uint32_t point = text_next(&text);
-        if (point <= ' ' || (point >= 0x7f && point <= 0x9f)) {
-            has_gap = count > 0;
-            continue;
-        }
-        if (has_gap) buf_add_char(out, ' ');
-        buf_add(out, slice_first(from, from.len - text.len));
-        count += 1 + (size_t)has_gap;
-        has_gap = false;
-    }
-}

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/repair.h"
 #include "chat/media.h"
 #include "import/import.h"
 
@@ -40,9 +41,9 @@ void uploads_describe(struct buf *out, const struct json *file)
     } else if ((json_flag(file, "is_external") || slice_is(mode, "external")) &&
                is_outside_link(url)) {
         reason = SKIP_FILE_EXTERNAL;
-        texts_add_line(&text, title.len > 0 ? title : name, FILE_NAME_MAX);
+        repair_line(&text, title.len > 0 ? title : name, FILE_NAME_MAX);
         buf_add_char(&text, ' ');
-        texts_add_line(&text, url, LINK_MAX);
+        repair_line(&text, url, LINK_MAX);
     } else {
         file_name_clean(&text, name);
     }
