@@ -131,6 +131,7 @@ void form_page_fail(struct form_page *page, int status, const char *message)
     page->status = status;
     page->view.error = arena_keep(&page->arena, slice_from(tr(page->language, message)));
     page->failure = message;
+    if (page->on_failure != NULL) page->on_failure(page);
     page->show(page);
 }
 
@@ -139,7 +140,7 @@ void form_page_fail(struct form_page *page, int status, const char *message)
 static void finish_entering(struct form_page *page)
 {
     if (page->link_proof != 0)
-        oidc_begin(page, &(struct oidc_wish){.proof = page->link_proof});
+        page->link_provider(page);
     else
         form_page_redirect(page, page->back);
 }

@@ -52,6 +52,9 @@ struct form_page {
     void (*show)(struct form_page *page); /* must end with form_page_respond, perhaps later */
     /* Called instead of `show` after a task has succeeded. Returns false to have it shown. */
     bool (*on_success)(struct form_page *page);
+    void (*on_failure)(struct form_page *page); /* called before `show`; may be NULL */
+    /* Responds after a sign-in that has set link_proof. A page with action_sign_in needs it. */
+    void (*link_provider)(struct form_page *page);
 };
 
 /* Returns NULL if it has responded, because the node is not ready or the cluster is open. */
@@ -106,9 +109,7 @@ struct oidc_wish {
 void oidc_begin(struct form_page *page, const struct oidc_wish *wish);
 /* The same, silently, if its session has lapsed. Returns false if the caller must show the form. */
 bool oidc_renew(struct form_page *page);
+/* Handles the browser's return from the provider. */
+void oidc_finish(struct form_page *page);
 /* Starts action_let_in for task->outsider, also for a proxy's. It renews a lapsed session. */
 void oidc_let_in(struct form_page *page, struct task *task);
-
-/* ---- sign_in.c ---- */
-
-void sign_in_show(struct form_page *page);

@@ -154,12 +154,6 @@ static void make_state(struct trip *trip, const struct oidc_wish *wish)
     name_cookie(trip, trip->flow.state);
 }
 
-void site_end_cookie(struct request_context *ctx, const char *path, int age_s)
-{
-    buf_printf(&ctx->headers, "; Path=%s; Max-Age=%d; HttpOnly; SameSite=Lax%s\r\n", path, age_s,
-               config_is_secure(ctx->thread->config) ? "; Secure" : "");
-}
-
 static void add_cookie(struct trip *trip, const char *name)
 {
     struct slice code = derive(trip, "cookie\n", buf_slice(&trip->cookie));
@@ -225,15 +219,7 @@ static bool read_cookie(struct trip *trip)
 
 /* ---- letting somebody in ---- */
 
-const struct credential *site_lapsed_session(const struct request_context *ctx,
-                                             const struct account **account)
-{
-    struct directory directory = web_thread_directory(ctx->thread);
-    struct credential_ref ref = session_ref(&ctx->caller.cookie.session);
-    return directory_find_in(&directory, &ref, STANDING_LAPSED, account);
-}
-
-static void show_refusal(struct form_page *page)
+static void log_refusal(struct form_page *page)
 {
     const struct provider_person *person = &page->task->outsider.person;
     char user[2 * PROVIDER_NAME_MAX], answer[2 * ERRMSG_MAX], claims[2 * ERRMSG_MAX];
@@ -243,7 +229,6 @@ static void show_refusal(struct form_page *page)
                  log_quote(claims, sizeof claims, slice_from(person->reason.text)),
                  log_quote(answer, sizeof answer, slice_from(page->failure)));
     }
-    sign_in_show(page);
 }
 
 /* The task has made no session: it has renewed one, or has ended them all. */
@@ -268,7 +253,7 @@ void oidc_let_in(struct form_page *page, struct task *task)
         task->session = lapsed->number;
     else if (!task->outsider.only_renews) /* which another tab may have done */
         task->session = 0;
-    page->show = show_refusal;
+    page->on_failure = log_refusal;
     page->on_success = on_no_session;
     form_page_start(page, task, &action_let_in);
 }
@@ -419,13 +404,11 @@ static void fail_as_told(struct trip *trip, struct slice error)
     fail(trip, 403, message);
 }
 
-void handle_oidc(struct request_context *ctx, const struct http_request *request)
+void oidc_finish(struct form_page *page)
 {
-    struct form_page *page = form_page_new(ctx, request, sign_in_show);
-    if (page == NULL) return;
     struct trip *trip = trip_new(page);
     /* An invalid code counts like an invalid link, or one stranger could keep the queue full. */
-    struct guesser guesser = {.address = context_ip(ctx)};
+    struct guesser guesser = {.address = context_ip(page->ctx)};
     trip->flow.code = params_get(&page->query, "code");
     trip->flow.issuer = params_get(&page->query, "iss");
     if (!read_cookie(trip))

@@ -25,14 +25,6 @@ struct security_page {
 struct security_shared;
 #include "security.heex.h"
 
-const struct account *site_short_account(const struct request_context *ctx)
-{
-    const struct account *account;
-    struct directory directory = web_thread_directory(ctx->thread);
-    struct credential_ref ref = session_ref(&ctx->caller.cookie.session);
-    return directory_find_in(&directory, &ref, STANDING_SHORT, &account) == NULL ? NULL : account;
-}
-
 static bool is_signed_in(const struct request_context *ctx)
 {
     struct directory directory = web_thread_directory(ctx->thread);

@@ -234,7 +234,7 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
     }
 }
 
-void sign_in_show(struct form_page *page)
+static void sign_in_show(struct form_page *page)
 {
     const struct principal *principal = &page->ctx->caller.principal;
     struct sign_in_page view = {.f = page->view};
@@ -261,6 +261,11 @@ static bool on_link_checked(struct form_page *page)
 {
     oidc_begin(page, &(struct oidc_wish){.link = page->link, .factor = page->task->factor});
     return true;
+}
+
+static void link_provider(struct form_page *page)
+{
+    oidc_begin(page, &(struct oidc_wish){.proof = page->link_proof});
 }
 
 static bool on_signed_out(struct form_page *page)
@@ -297,6 +302,7 @@ static void post(struct form_page *page)
     if (slice_is(name, "sign-out") && site_lapsed_session(page->ctx, &account) != NULL) {
         sign_out(page, task, account);
     } else if (!slice_is(name, "let-in")) {
+        page->link_provider = link_provider;
         form_page_post(page, task, forms);
     } else if (page->ctx->route == ROUTE_JOIN && read_proxy(page, &task->outsider)) {
         oidc_let_in(page, task);
@@ -373,4 +379,10 @@ void handle_sign_in(struct request_context *ctx, const struct http_request *requ
         get_sign_in(page);
     else
         sign_in_show(page);
+}
+
+void handle_oidc(struct request_context *ctx, const struct http_request *request)
+{
+    struct form_page *page = form_page_new(ctx, request, sign_in_show);
+    if (page != NULL) oidc_finish(page);
 }

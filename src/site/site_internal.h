@@ -2,6 +2,7 @@
  *
  *   site.c     the pages
  *   forms.c    the forms, for browsers without JavaScript
+ *   cookies.c  the attributes of cookies, and sessions that no longer give access
  *   form_page.c, sign_in.c, oidc.c, security.c, settings.c, admin.c    the pages about accounts
  *   rooms.c, room_settings.c    the pages that manage rooms
  *   upgrade.c  the upgrade to a WebSocket
