@@ -51,7 +51,8 @@ foreach(function
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
 foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles
-        copies images stand_bys leading failover messages disk_errors rivals upgrade file_copies)
+        copies images stand_bys leading failover messages disk_errors rivals upgrade file_copies
+        ledger)
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
 endforeach()
@@ -76,10 +77,9 @@ foreach(half 0 1)
 endforeach()
 
 # Seeds that once failed. A change of the simulation's random draws changes their course, so prefer
-# a scenario as the test of a fault.
-foreach(seed 1383 6088 9302 10620 10720 11383 14665 15480 17004 17851 20166 29226 29928 31155 32281
-        34246 45768 46438 57370 68235 70436 83548 100592 500224 501962 506260 506827 509390 509800
-        512313 512606 514332 518073 518672 700818)
+# a scenario as the test of a fault. Each seed must notice a mutation. After such a change, run
+# those of tests/mutations/seeds.txt, and replace each seed that no longer does.
+foreach(seed 11383 17004 29226 32281 500224 501962 509800 514332 518073 518672 700818)
     add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed})
     set_tests_properties(sim.seed_${seed} PROPERTIES LABELS sim TIMEOUT 900)
     livetea_tier(nodes sim.seed_${seed})

@@ -383,6 +383,48 @@ static void a_repair_without_a_leader_is_reported_as_a_wait(void **state)
     }
 }
 
+/* Each of the two knows the other only at an address that it has left. */
+static void a_member_is_found_at_its_first_address_again(void **state)
+{
+    begin(1, 8192, FOREVER);
+    grow();
+    copy = &cluster.computers[1];
+    char first[sizeof copy->address];
+    memcpy(first, copy->address, sizeof first);
+    nodes_boot_moved(copy->place);
+    write_some(1);
+    assert_all_have(1);
+    computer_kill(copy, true);
+    cluster.network.moves[copy->place] = 0;
+    memcpy(copy->address, first, sizeof first);
+    /* A start writes the listed nodes' present addresses into the join line. That must not help. */
+    cluster.computers[0].joins = cluster.computers[0].is_listed = false;
+    nodes_boot_moved(0);
+    nodes_start(copy->place);
+    write_some(1);
+    assert_all_have(2);
+}
+
+/* The leader has no link to the node any more, but its committed list has the old address. */
+static void a_node_that_moves_during_its_removal_is_not_a_clone(void **state)
+{
+    begin(3, 8192, FOREVER);
+    struct computer *leader = nodes_leader();
+    struct computer *away = &cluster.computers[third()];
+    computer_kill(away, true);
+    copy->is_member = false; /* so that the operator asks the leader */
+    simulation_isolate(&cluster, copy->place, true);
+    assert_true(operator_ask(&cluster, CHANGE_REMOVE, copy->place));
+    WAIT_FOR(!node_has_member(leader->node, copy->dir.raft_id));
+    WAIT_FOR(leader->node->raft.last_stored == raft_last_index(&leader->node->raft));
+    nodes_boot(leader->place);
+    nodes_boot_moved(copy->place);
+    simulation_isolate(&cluster, copy->place, false);
+    simulation_run(&cluster, WAIT_MS);
+    assert_true(copy->process.is_running);
+    assert_waits(HEALING_MOVE, away->place);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -409,6 +451,8 @@ int main(void)
         PROMISE_WITH("P1", an_empty_chat_does_not_cut_the_log_of_an_earlier_founding, NULL,
                      nodes_end),
         cmocka_unit_test(a_repair_without_a_leader_is_reported_as_a_wait),
+        cmocka_unit_test_teardown(a_member_is_found_at_its_first_address_again, nodes_end),
+        cmocka_unit_test_teardown(a_node_that_moves_during_its_removal_is_not_a_clone, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

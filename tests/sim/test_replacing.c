@@ -398,6 +398,24 @@ static void booted_members_do_not_wait_for_an_id_that_an_image_has_undone(void *
     }
 }
 
+/* Only the former leader has the list with the new id, and its store has not recorded the commit.
+ * The image would wait for the former id forever. */
+static void a_new_id_proves_that_its_list_is_committed(void **state)
+{
+    begin(3);
+    cluster.boot_wait_ms = UINT32_MAX;
+    unsigned head = leader(), place = (head + 1) % 3, third = (head + 2) % 3;
+    nodes_take_image(third);
+    cluster.computers[head].is_store_stuck = true;
+    heal_until(place, ADMITTED);
+    computer_kill(&cluster.computers[head], false);
+    cluster.computers[head].is_store_stuck = false;
+    nodes_boot(place);
+    nodes_boot_image(third);
+    nodes_start(head);
+    assert_votes(place);
+}
+
 /* The replacement was never committed, and the former id came back. Only it has the message. */
 static void booted_members_wait_if_a_former_id_has_a_newer_log(void **state)
 {
@@ -542,6 +560,7 @@ int main(int argc, char **argv)
         TEST(a_node_that_is_damaged_after_its_removal_keeps_its_data),
         TEST(an_image_from_before_a_healing_heals_again),
         TEST(booted_members_do_not_wait_for_an_id_that_an_image_has_undone),
+        TEST(a_new_id_proves_that_its_list_is_committed),
         TEST(booted_members_wait_if_a_former_id_has_a_newer_log),
         TEST(a_leader_that_has_just_healed_can_be_removed_and_added),
         TEST(an_image_from_before_raft_began_waits_after_a_boot),

@@ -21,6 +21,7 @@
 #include "scratch.h"
 #include "store/data_dir.h"
 #include "store/event_store.h"
+#include "store/file_store.h"
 #include "store/lmdb_file.h"
 #include "store/read_all.h"
 
@@ -537,6 +538,33 @@ static void a_secret_survives_each_fault(void **state)
         4);
 }
 
+/* ---- uploads ---- */
+
+static int append_piece(void)
+{
+    struct file_store files;
+    struct file_append append = {.piece = slice_of("the only piece")};
+    file_store_init(&files, path);
+    return file_store_append(&files, &append);
+}
+
+/* ERR_DATA would tell the client that it has sent other bytes, so it would not retry. */
+static void a_failed_read_does_not_reject_a_repeated_piece(void **state)
+{
+    unsigned failed_reads = 0;
+    (void)state;
+    for (unsigned call = 1;; call++) {
+        assert_int_equal(append_piece(), 0);
+        faulty_arm(FAULTY_ERROR, call);
+        int rv = append_piece();
+        const char *failed = faulty_disarm();
+        if (failed == NULL) break;
+        assert_true(rv == 0 || rv == ERR_IO);
+        failed_reads += rv == ERR_IO && strcmp(failed, "pread") == 0;
+    }
+    assert_true(failed_reads > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -551,6 +579,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(an_unreadable_part_of_the_disk_is_reported_as_damage,
                                         make_events, drop_events),
         cmocka_unit_test_setup_teardown(a_secret_survives_each_fault, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_failed_read_does_not_reject_a_repeated_piece, setup,
+                                        teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

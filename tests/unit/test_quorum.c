@@ -190,6 +190,22 @@ static void an_emptied_node_is_not_counted_on(void **state)
     assert_int_equal(quorum_of(&cluster).may_fail, 0);
 }
 
+static void a_node_without_its_log_cannot_carry_a_failover(void **state)
+{
+    static const enum healing_cause causes[] = {HEALING_EMPTY, HEALING_DAMAGED};
+    (void)state;
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
+        situation("vvv");
+        cluster.members[0].state = MEMBER_LEADER;
+        snprintf(cluster.leader, sizeof cluster.leader, "tea-1");
+        cluster.members[1].healings.of[causes[i]].step = HEALING_REPAIRS;
+        assert_true(quorum_of(&cluster).goes_on);
+        assert_int_equal(quorum_of(&cluster).may_fail, 0);
+        cluster.members[1].healings.of[causes[i]].step = HEALING_DONE;
+        assert_int_equal(quorum_of(&cluster).may_fail, 1);
+    }
+}
+
 static void nodes_with_the_same_problem_of_settings_are_one_cause(void **state)
 {
     char causes[QUORUM_CAUSES_MAX];
@@ -214,6 +230,7 @@ int main(void)
         cmocka_unit_test(a_healing_is_a_warning_until_it_is_done),
         cmocka_unit_test(a_node_that_waits_after_a_boot_makes_no_quorum),
         cmocka_unit_test(an_emptied_node_is_not_counted_on),
+        cmocka_unit_test(a_node_without_its_log_cannot_carry_a_failover),
         cmocka_unit_test(nodes_with_the_same_problem_of_settings_are_one_cause),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

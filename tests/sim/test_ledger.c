@@ -1,0 +1,101 @@
+/* Rare cases that the ledger and the simulated operator must recognise. Otherwise a random run
+ * fails although the nodes behave as they should. */
+#include "copy.h"
+#include "ledger.h"
+
+static struct ledger ledger;
+
+static void begin_with_ledger(unsigned count)
+{
+    nodes_prepare(count, 8192);
+    ledger = (struct ledger){.committed = 0};
+    cluster.ledger = &ledger;
+    cluster.losses = 1; /* without a loss, the ledger excuses no stop */
+    cluster.may_heal = true;
+    cluster.boot_wait_ms = FOREVER;
+    nodes_start_all();
+    write_some(1);
+    simulation_run(&cluster, 1000);
+    operator_look(&cluster);
+    assert_int_equal(ledger_why_stuck(&cluster), NO_EXCEPTION);
+}
+
+static int end(void **state)
+{
+    simulation_close(&cluster);
+    ledger_close(&ledger);
+    return 0;
+}
+
+static void a_new_cluster_without_events_is_a_loss(void **state)
+{
+    begin_with_ledger(1);
+    nodes_boot_empty(0);
+    WAIT_FOR(nodes_leader() != NULL);
+    assert_string_equal(cluster.complaint, "");
+    ledger_check_leader(&cluster);
+    assert_non_null(strstr(cluster.complaint, "FORK"));
+    assert_int_equal(ledger.excuse, EVERY_COPY_LOST);
+}
+
+static void an_image_without_a_log_has_no_vote(void **state)
+{
+    begin_with_ledger(1);
+    nodes_start(nodes_add("tea-2"));
+    assert_true(operator_ask(&cluster, CHANGE_ADD, 1));
+    WAIT_FOR(cluster.computers[1].dir.joined != 0);
+    nodes_take_image(1);
+    assert_true(operator_change(&cluster, CHANGE_PROMOTE, 1, WAIT_MS));
+    nodes_boot(0);
+    nodes_boot_image(1);
+    simulation_run(&cluster, WAIT_MS);
+    assert_null(nodes_leader());
+    assert_int_equal(ledger_why_stuck(&cluster), MAJORITY_LOST);
+}
+
+static void a_new_id_that_an_image_has_undone_is_a_lost_voter(void **state)
+{
+    begin_with_ledger(3);
+    copy = &cluster.computers[nodes_follower()];
+    struct computer *leader = nodes_leader();
+    unsigned away = third();
+    uint64_t former_id = copy->dir.raft_id;
+    nodes_take_image(copy->place);
+    nodes_boot_empty(copy->place);
+    WAIT_FOR(!node_has_member(leader->node, former_id));
+    computer_kill(&cluster.computers[away], true);
+    WAIT_FOR(leader->node->raft.last_stored == raft_last_index(&leader->node->raft));
+    nodes_boot_moved(leader->place);
+    nodes_boot_image(copy->place);
+    nodes_start(away);
+    simulation_run(&cluster, WAIT_MS);
+    assert_null(nodes_leader());
+    assert_int_equal(ledger_why_stuck(&cluster), WAIT_UNANSWERED);
+}
+
+/* After one healing, the members no longer know the id that a founder starts with. */
+static void a_moved_and_emptied_founder_gets_a_join_line(void **state)
+{
+    begin_with_ledger(3);
+    copy = &cluster.computers[nodes_follower()];
+    nodes_boot_empty(copy->place);
+    assert_all_have(1);
+    computer_move(copy);
+    nodes_boot_empty(copy->place);
+    simulation_run(&cluster, WAIT_MS);
+    assert_false(copy->joins);
+    operator_tend(&cluster);
+    assert_true(copy->joins);
+    assert_true(cluster.exceptions[NEW_ADDRESS]);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(a_new_cluster_without_events_is_a_loss, end),
+        cmocka_unit_test_teardown(an_image_without_a_log_has_no_vote, end),
+        cmocka_unit_test_teardown(a_new_id_that_an_image_has_undone_is_a_lost_voter, end),
+        cmocka_unit_test_teardown(a_moved_and_emptied_founder_gets_a_join_line, end),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
