@@ -112,10 +112,9 @@ while read -r layer allowed; do
 done <<<"$layers"
 
 sources=$(scripts/sources 'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
-[ -n "$sources" ] || exit 0
 
 # file:line:#include "layer/name.h" or <header>
-includes=$(echo "$sources" | xargs grep -HnE '^[[:space:]]*#[[:space:]]*include[[:space:]]' || true)
+includes=$(echo "$sources" | xargs grep -HnE '^[[:space:]]*#[[:space:]]*include[[:space:]]')
 while IFS=: read -r file line text; do
     [ -n "$file" ] || continue
     layer=${file#src/}

@@ -20,7 +20,10 @@ NDEBUG | - | assertions stay on in all builds
 '
 
 files=$(scripts/sources 'src/*.c' 'src/*.h' 'cluster/*.c' 'cluster/*.h')
-[ -n "$files" ] || exit 0
+[ -n "$files" ] || { echo "check-words: no C files found" >&2 && exit 1; }
+
+# Runs grep. Finding nothing is fine, but an invalid pattern or an unreadable file is an error.
+search() { grep "$@" || [ $? -eq 1 ]; }
 
 wrong=0
 # Removes comments and the content of strings, but keeps the lines.
@@ -58,7 +61,7 @@ while IFS='|' read -r -a fields; do
         echo "${fields[*]:0:count-2}"
     )
     pattern=${pattern% }
-    hits=$(echo "$stripped" | grep -E "^[^:]*:[0-9]*:(.*[^A-Za-z0-9_.>]|)$pattern" || true)
+    hits=$(echo "$stripped" | search -E "^[^:]*:[0-9]*:(.*[^A-Za-z0-9_.>]|)$pattern")
     while IFS=: read -r file line text; do
         [ -n "$file" ] || continue
         fine=
@@ -107,10 +110,12 @@ tests/unit/test_rpc.c tests/unit/test_log_check.c tests/unit/test_cipher.c
 
 texts=$(scripts/sources '*.c' '*.h' '*.mjs' '*.js' '*.css' '*.heex' '*.md' \
     '*.cmake' '*CMakeLists.txt' '*.sh' 'scripts/*' 'deploy/*' | grep -vx scripts/check-words.sh)
+mapfile -t text_files <<<"$texts"
 set -f # the entries of not_yet are patterns for `case`, not for the shell
 declare -A needed=()
 while IFS=$'\t' read -r phrase instead; do
     [ -n "$phrase" ] || continue
+    hits=$(LC_ALL=C.UTF-8 search -HnP -- "$phrase" "${text_files[@]}")
     while IFS=: read -r file line text; do
         [ -n "$file" ] || continue
         for place in $not_yet; do
@@ -119,7 +124,7 @@ while IFS=$'\t' read -r phrase instead; do
         done
         echo "$file:$line: ${text#"${text%%[![:space:]]*}"}  <- plain English: $instead" >&2
         wrong=1
-    done < <(echo "$texts" | LC_ALL=C.UTF-8 xargs grep -nP -- "$phrase" || true)
+    done <<<"$hits"
 done <<<"$phrases"
 for place in $not_yet; do
     [ -z "${needed[$place]-}" ] || continue

@@ -20,7 +20,8 @@ for target in "$@"; do
     LLVM_PROFILE_FILE=$build/$target.profraw "$program" -runs=0 "${corpora[@]}" >"$build/$target.log" 2>&1
     llvm-profdata merge -o "$build/$target.profdata" "$build/$target.profraw"
     mapfile -t aims < <(awk -v target="$target" '$1 == target { for (i = 2; i <= NF; i++) print $i }' tests/fuzz/aims)
-    [ ${#aims[@]} -gt 0 ] || continue
+    [ ${#aims[@]} -gt 0 ] || { echo "tests/fuzz/aims: $target is missing" >&2 && exit 1; }
+    ls -- "${aims[@]}" >/dev/null # fails if a file has moved
     llvm-cov export "$program" "-instr-profile=$build/$target.profdata" |
         node tests/fuzz/coverage.mjs "$target" "$build" "${aims[@]}"
 done
