@@ -58,9 +58,10 @@ else if (apart(import.meta.url)) describe('the demo without our libraries', () =
   });
 
   test('without apt, the tests and the package name a way that works', limit, async () => {
-    for (const command of ['scripts/test', 'scripts/package']) {
+    for (const [command, advice] of [['scripts/test', /in Debian: scripts\/in-debian --test\n$/],
+      ['scripts/package', /Run this in a Debian container, or .* scripts\/package --static/]]) {
       const { code, out } = await run(command);
-      assert.match(out, /Run this in a Debian container, or .* scripts\/package --static/);
+      assert.match(out, advice);
       assert.equal(code, 69);
     }
   });
