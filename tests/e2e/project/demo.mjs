@@ -7,8 +7,9 @@ import net from 'node:net';
 import path from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { top } from '../../lib/cluster.mjs';
-import { demoEnv } from '../../lib/demo.mjs';
+import { demoEnv, passwordIn } from '../../lib/demo.mjs';
 import { json, postJson, request } from '../../lib/http.mjs';
+import { must, signIn } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -132,10 +133,74 @@ test('wipe: nothing is deleted while another node is down', limit, async () => {
 test('wrong arguments cut nothing', limit, async () => {
   for (const [args, code, words] of [[['cut'], 2, /which node/], [['cut', 1, 1], 1, /from itself/],
     [['cut', 1, 4], 1, /no tea-4/], [['cut', 1, 2, 3], 2, /unknown argument/],
-    [['freeze', 'x'], 2, /which node/], [['heal', 1], 2, /unknown argument/]]) {
+    [['freeze', 'x'], 2, /which node/], [['heal', 1], 2, /unknown argument/],
+    [['down', '--wipe', '--team'], 2, /unknown argument/],
+    [['down', '--wipe', '--open', '--sample'], 2, /only one/]]) {
     const ended = await run(...args);
     assert.equal(ended.code, code, args.join(' '));
     assert.match(ended.err, words);
   }
   assert.doesNotMatch((await run('status')).out, /^Cut: /m);
+});
+
+test('up names its program and the other demos', limit, async () => {
+  const said = await demo('up');
+  assert.ok(said.includes(`The program is ${env.DEMO_BIN}\n`));
+  assert.match(said, /up --sample\n.*up --team\n/);
+});
+
+const atFirstNode = (...question) => must({ url: url(1) }, ...question);
+const signInKari = said => signIn({ url: url(1) }, 'kari', passwordIn(said));
+const lobby = async token =>
+  (await atFirstNode('GET /api/rooms/lobby/messages', token)).messages.map(({ text }) => text);
+
+test('the open demo and the sample team never touch each other\'s data', limit, async () => {
+  await writes(1);
+  const open = await lobby();
+  assert.equal((await run('up', '--sample', '--nodes', 0)).code, 2);
+  assert.deepEqual(await lobby(), open);
+
+  const first = await demo('up', '--sample', '--nodes', 1);
+  assert.match(first, /^The open demo is stopped, and keeps its data/);
+  assert.match(await demo('status'), /This is the sample team/);
+  const kari = await signInKari(first);
+  await atFirstNode('POST /api/rooms/lobby/messages', kari, { text: 'mine' });
+  const sample = await lobby(kari);
+  assert.deepEqual(sample.slice(1), ['mine']);
+  assert.equal(passwordIn(await demo('up', '--sample')), passwordIn(first));
+  assert.match((await run('up', '--nodes', 5)).err, /down --wipe --open/);
+
+  assert.match(await demo('up'), /^The sample team is stopped, and keeps its data/);
+  assert.deepEqual(await lobby(), open);
+  assert.match(await demo('down', '--wipe'), /The sample team keeps its data/);
+  assert.deepEqual(await lobby(await signInKari(await demo('up', '--sample'))), sample);
+
+  await demo('up');
+  await atFirstNode('POST /api/rooms/lobby/messages', null, { sender: 'Alice', text: 'new' });
+  await demo('up', '--sample');
+  for (let round = 0; round < 2; round++)
+    assert.match(await demo('down', '--wipe'), /The open demo keeps its data/);
+  assert.ok(!fs.existsSync(path.join(env.DEMO_RUN, 'sample')));
+  await demo('up');
+  assert.deepEqual(await lobby(), ['new']);
+});
+
+test('a sample team that was interrupted is created again', limit, async () => {
+  const program = env.DEMO_BIN;
+  env.DEMO_BIN = path.join(env.DEMO_RUN, 'interrupting');
+  fs.writeFileSync(env.DEMO_BIN, `#!/bin/sh
+    [ "$1 $2 $3" != 'accounts add ola' ] || kill -9 $$
+    exec "${program}" "$@"`, { mode: 0o700 });
+  const { code, out } = await run('up', '--sample', '--nodes', 1);
+  env.DEMO_BIN = program;
+  assert.equal(code, 1);
+  assert.doesNotMatch(out, /password/);
+  assert.match((await run('status')).out, /The sample team is not complete/);
+  const kari = await signInKari(await demo('up', '--sample', '--nodes', 1));
+  assert.equal((await lobby(kari)).length, 1);
+
+  await demo('up');
+  await demo('down', '--wipe', '--sample');
+  assert.ok(!fs.existsSync(path.join(env.DEMO_RUN, 'sample')));
+  await writes(1);
 });

@@ -1,16 +1,15 @@
 // Follows the README's "Try it" in one browser profile. The commands, addresses and names come from
 // that text. Only the ports differ, and the demo runs the program under test.
+// sample_team.mjs follows it with the sample team.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Browser } from '../../lib/browser.mjs';
 import { program, top } from '../../lib/cluster.mjs';
-import { demoEnv } from '../../lib/demo.mjs';
+import { demoEnv, peopleIn, readTryIt } from '../../lib/demo.mjs';
 import { request } from '../../lib/http.mjs';
-import { commandsOf } from '../../lib/manual.mjs';
 import { linesOf } from '../../lib/senders.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -20,19 +19,6 @@ let env, browser;
 const run = async (file, ...args) =>
   (await promisify(execFile)(file, args, { cwd: top, env })).stdout;
 const type = command => run('sh', '-c', command);
-const peopleIn = text =>
-  [...text.matchAll(/(http:[^\s>]+)>?\sas\s(\w+)/g)].map(([, url, name]) => ({ url, name }));
-
-function readSteps() {
-  const text = /^## Try it\n(.*?)^## /ms
-    .exec(fs.readFileSync(path.join(top, 'README.md')))[1]
-    .replace(/:400(\d)/g, (_, node) => `:${env.DEMO_HTTP_BASE + Number(node)}`);
-  return {
-    commands: commandsOf('../README.md', 'Try it').split('\n'),
-    people: peopleIn(text),
-    clusterPage: /<(\S+\/cluster)>/.exec(text)[1],
-  };
-}
 
 const namesItsNode = (tab, count) =>
   until(`the page names its node, and ${count}`, async () => {
@@ -56,11 +42,10 @@ after(async () => {
 
 test('two people in one browser stay themselves across failovers and reloads', limit, async () => {
   const {
-    commands: [up, kill, heal, wipe, down, ...more],
+    commands: { up, status, kill, heal, wipe, down },
     people,
     clusterPage,
-  } = readSteps();
-  assert.deepEqual([people.length, more], [2, []]);
+  } = readTryIt(env);
   assert.deepEqual(peopleIn(await type(up)), people);
 
   const tabs = [],
@@ -87,6 +72,7 @@ test('two people in one browser stay themselves across failovers and reloads', l
   }
 
   await bothWrite('Hello', '3 of 3');
+  assert.match(await type(status), /"sentence": .*"leader": .*"voters": 3,/s);
   // Any node may lead. The hard case is that of a tab's own address, so each tab gets it once.
   for (const { page } of [...tabs].reverse()) {
     // People need longer to get here than the worker needs to install itself.
