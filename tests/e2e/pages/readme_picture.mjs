@@ -1,7 +1,8 @@
-// Makes the pictures in docs/ on real clusters:
+// Makes the pictures in docs/ on real clusters, with the team of scripts/demo-sample:
 //
-//     node tests/e2e/pages/readme_picture.mjs           # the README's: room, phone and failover.png
-//     node tests/e2e/pages/readme_picture.mjs --manual  # the manual's: chat-*.png
+//     node tests/e2e/pages/readme_picture.mjs             # the README's: room.png and phone.png
+//     node tests/e2e/pages/readme_picture.mjs --manual    # the manual's: chat-*.png
+//     node tests/e2e/pages/readme_picture.mjs --failover  # the tutorial's: failover.png
 //
 // They need Debian's fonts-inter and fonts-noto-color-emoji.
 import fs from 'node:fs';
@@ -14,11 +15,12 @@ import { readUpTo } from '../../lib/read_positions.mjs';
 import { startCompany } from '../../lib/tea_company.mjs';
 import { pause, until } from '../../lib/wait.mjs';
 
-const { manual } = parseArgs({ options: { manual: { type: 'boolean' } } }).values;
+const flag = { type: 'boolean' };
+const { manual, failover } = parseArgs({ options: { manual: flag, failover: flag } }).values;
 const docs = fileURLToPath(new URL('../../../docs', import.meta.url));
 // At these heights no line of text is cut off at the top.
-const desk = { width: 1280, height: 768 }, phone = { width: 390, height: 656 };
-// Those heights need the line between two days, so the browser's zone is one in which it is 9 am.
+const desk = { width: 1280, height: 730 }, phone = { width: 390, height: 662 };
+// The team says good morning, so the browser's zone is one in which it is 9 am.
 const hoursWest = (new Date().getUTCHours() + 3) % 24 - 12;
 const timezoneId = `Etc/GMT${hoursWest < 0 ? '' : '+'}${hoursWest}`;
 // Only the whole browser offers notifications, which the picture of the bell shows.
@@ -47,8 +49,6 @@ async function makeDesktop() {
 
 async function makePhones() {
   const kari = await company.signIn(browser, 'kari', { timezoneId, viewport: phone, hasTouch: true, isMobile: true }), screens = [];
-  // Otherwise the button "More unread below" would cover a room.
-  await company.say('kari', 'lobby', 'Good morning!');
   for (const [url, colorScheme] of [[company.node.url, 'light'], [room, 'light'], [thread, 'dark']]) {
     await kari.page.emulateMedia({ colorScheme });
     await kari.open(url);
@@ -99,7 +99,7 @@ async function crop(tab, name, selectors, { sides = 0, above = 0, below = 8 } = 
 /* The room is empty, so that no half-covered text shows behind the menus. */
 async function cropMenus(tab) {
   const { page } = tab;
-  await tab.open(`${company.node.url}/tasting`);
+  await tab.open(`${company.node.url}/random`);
   await page.getByRole('button', { name: 'Not now' }).click();
   await page.click('#menu-button');
   await crop(tab, 'room-menu', ['.head', '#menu']);
@@ -110,7 +110,7 @@ async function cropMenus(tab) {
 }
 
 async function cropActions(tab) {
-  for (const [who, text] of [['ola', 'Hello!'], ['tariq', 'Good morning!'],
+  for (const [who, text] of [['tariq', 'Good morning!'],
     ['mei', 'The kettle is on.'], ['maja', 'Any news of the gift boxes?'],
     ['tariq', 'They left on Monday.'], ['mei', 'The labels are ready.\nI printed 500.'],
     ['ola', 'There is a van outside.'], ['kari', 'The boxes have arrived.']])
@@ -156,9 +156,12 @@ async function makeManual() {
 }
 
 try {
-  if (!manual) await makeFailover();
-  for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
-  for (const make of manual ? [makeManual] : [makeDesktop, makePhones]) await make();
+  if (failover) {
+    await makeFailover();
+  } else {
+    for (const login of ['mei', 'ola']) await (await company.signIn(browser, login)).open(room);
+    for (const make of manual ? [makeManual] : [makeDesktop, makePhones]) await make();
+  }
 } finally {
   await browser.stop();
   await company.cluster.down();
