@@ -8,11 +8,18 @@ include_directories(lib) # promise.h
 add_subdirectory(lib)
 add_subdirectory(unit)
 foreach(label golden sim e2e chaos bench fuzz)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${label}/CMakeLists.txt)
-        add_subdirectory(${label})
-    endif()
+    add_subdirectory(${label})
 endforeach()
 livetea_check_promises()
+
+# A file that is not registered would never run. The thread sanitizer's build leaves some out.
+file(GLOB files CONFIGURE_DEPENDS unit/test_*.c sim/test_*.c fuzz/fuzz_*.c)
+foreach(file ${files})
+    cmake_path(GET file STEM name)
+    if(NOT TARGET ${name} AND NOT LIVETEA_SANITIZE MATCHES "thread")
+        message(FATAL_ERROR "${file} needs a line in the CMakeLists.txt beside it")
+    endif()
+endforeach()
 
 # The first report ends its process, so that the test fails.
 if(LIVETEA_SANITIZE MATCHES "thread")
