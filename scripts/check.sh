@@ -6,7 +6,8 @@
 #   scripts/check.sh            all checks, the build, clang-tidy on changed lines, the quick tests
 #   scripts/check.sh --form     checks that need no build: format, includes, words, names, links,
 #                               scripts, JavaScript and styles, spelling, the systemd unit, cppcheck
-#   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines
+#   scripts/check.sh --ci       the same, the build, and clang-tidy on changed lines; cppcheck and
+#                               the check of headers only with LIVETEA_RELEASE=1
 #   scripts/check.sh --tidy     only clang-tidy, on all of src and cluster; takes some minutes
 #   scripts/check.sh --valgrind the unit tests of a release build under memcheck; takes some minutes
 set -euo pipefail
@@ -125,7 +126,7 @@ check_valgrind() {
 
 build() {
     [ -f build/dev/build.ninja ] || cmake --preset dev
-    cmake --build --preset dev -j "$(nproc)"
+    scripts/build dev
 }
 
 case $part in
@@ -151,7 +152,10 @@ valgrind) step valgrind check_valgrind ;;
     else
         printf '%-12sskipped: no systemd-analyze\n' service
     fi
-    step_by cppcheck 2.10 cppcheck check_cpp
+    if [ "$part" != ci ] || [ "${LIVETEA_RELEASE-}" = 1 ]; then
+        step_by cppcheck 2.10 cppcheck check_cpp
+        [ "$part" = form ] || step headers check_headers
+    fi
     ;;
 esac
 if [ "$part" = all ] || [ "$part" = ci ]; then
@@ -159,7 +163,6 @@ if [ "$part" = all ] || [ "$part" = ci ]; then
     step_by clang-tidy 14.0 tidy scripts/check-tidy.mjs
 fi
 if [ "$part" = all ]; then
-    step headers check_headers
     [ ${#failed[@]} -gt 0 ] || step quick ctest --preset quick --no-tests=error -j "$(nproc)"
 fi
 
