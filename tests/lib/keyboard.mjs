@@ -7,7 +7,7 @@ const shift = 8;
 export class Keys {
   static async of(tab) {
     const keys = new Keys();
-    keys.session = await tab.context.newCDPSession(tab.page);
+    keys.session = tab.lease?.devtools ?? await tab.context.newCDPSession(tab.page);
     return keys;
   }
 

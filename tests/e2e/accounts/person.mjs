@@ -7,12 +7,12 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
 import { filesWith, verified } from '../../lib/erasure.mjs';
 import { outputOf } from '../../lib/requests.mjs';
+import { isRelease } from '../../lib/scope.mjs';
 import { Guest, addPerson, addRooms, ask, must, operate, signIn, startTeam, tokenOf } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
-const tabs = [];
 let cluster, browser;
 
 const call = async (name, what, body) => must(cluster.up[0], what, await tokenOf(cluster, name), body);
@@ -21,14 +21,13 @@ const write = (name, room, text, more) =>
 
 async function visit(name, where, { node = cluster.nodes[0], ...options } = {}) {
   await cluster.level();
-  tabs.push(await browser.visit(node.url, where, { name, team: cluster, ...options }));
-  return tabs.at(-1);
+  return browser.visit(node.url, where, { name, team: cluster, ...options });
 }
 
 async function look(tab, name) {
   for (const [width, height] of [[390, 760], [1440, 800]]) {
     await tab.page.setViewportSize({ width, height });
-    for (const colorScheme of ['dark', 'light']) {
+    for (const colorScheme of isRelease || process.env.LIVETEA_PICTURES ? ['dark', 'light'] : [width === 390 ? 'dark' : 'light']) {
       await tab.page.emulateMedia({ colorScheme });
       await tab.accessible(`${name}, ${width} px, ${colorScheme}`);
       const path = `${process.env.LIVETEA_PICTURES}/${name}-${width}-${colorScheme}.png`;
@@ -38,10 +37,10 @@ async function look(tab, name) {
 }
 
 before(async () => {
-  [cluster, browser] = await Promise.all([startTeam({ nodes: 3 }), Browser.start()]);
+  [cluster, browser] = await Promise.all([startTeam({ nodes: 3 }), Browser.start({ reusesTabs: true })]);
   for (const name of ['Kari', 'Ola', 'Per', 'Mei', 'Ida', 'Tom']) await tokenOf(cluster, name);
 }, limit);
-afterEach(async () => { for (const tab of tabs.splice(0)) await tab.context.close(); }, limit);
+afterEach(() => browser.closeTabs(), limit);
 after(() => tearDown(browser, cluster), limit);
 
 test('the sidebar tells who is online, absent or deactivated, across nodes', limit, async () => {
@@ -62,7 +61,7 @@ test('the sidebar tells who is online, absent or deactivated, across nodes', lim
   await kari.page.getByRole('link', { name: /Ola ?, online/ }).waitFor();
   assert.ok(!JSON.stringify(kari.received).includes(room.slice(1)), 'the private room is named');
   await look(kari, 'dots');
-  await per.page.close();
+  await per.close();
   await becomes(faces, ['Ola online', 'Per absent', 'Tom gone']);
 });
 

@@ -8,7 +8,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster, differences } from '../../lib/cluster.mjs';
 import { json } from '../../lib/http.mjs';
 import { LoadBalancer } from '../../lib/load_balancer.mjs';
-import { onlyInAll } from '../../lib/scope.mjs';
+import { onlyInAll, onlyInRelease } from '../../lib/scope.mjs';
 import { addRooms, enable, must, tokenOf } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -16,7 +16,7 @@ const limit = { timeout: deadline(90_000) };
 const hosts = ['tea-1.test', 'tea-2.test', 'tea-3.test'];
 
 let browser;
-before(async () => { browser = await Browser.start({ hosts }); }, limit);
+before(async () => { browser = await Browser.start({ hosts, reusesTabs: true }); }, limit);
 after(() => browser?.stop(), limit);
 
 /* Waits until the nodes know each other's addresses, so that their pages can move to any of
@@ -45,7 +45,7 @@ const history = async (node, room, upTo) => (await node.events({ upTo })).filter
 const nodeOf = (cluster, host) => cluster.nodes.find(node => new URL(node.publicUrl).host === host);
 
 async function leave(...tabs) {
-  for (const tab of tabs) await tab.context.close();
+  for (const tab of tabs) await tab.close();
 }
 
 /* Checks that a page shows these messages. If its node is still catching up, the page says so, and
@@ -120,7 +120,7 @@ function demonstration(title, options, scope = {}) {
     });
 
     for (const [focus, inBox] of [['in the box', true], ['elsewhere', false]]) {
-      test(`P8 P9: a page's node is killed while a draft is in the box and the focus ${focus}`, limit, async context => {
+      test(`P8 P9: a page's node is killed while a draft is in the box and the focus ${focus}`, inBox ? limit : { ...limit, ...onlyInRelease }, async context => {
         const [kari, maja, ola] = tabs;
         const serverOf = async tab => nodeOf(cluster, await until('the page has a node', () => tab.server()));
         const node = await serverOf(maja);

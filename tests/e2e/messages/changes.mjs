@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { onlyInRelease } from '../../lib/scope.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -12,7 +13,7 @@ const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 let browser, cluster;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
 }, limit);
 after(() => tearDown(browser, cluster), limit);
 
@@ -38,7 +39,7 @@ async function write(tab, text) {
 }
 
 /* The same story for each of them: first with three nodes, then without one. */
-const story = (title, prepare) => describe(title, () => {
+const story = (title, scope, prepare) => describe(title, scope, () => {
   let tabs, kari, maja, ola, number;
   const everybody = look => Promise.all(tabs.map(look));
 
@@ -46,7 +47,7 @@ const story = (title, prepare) => describe(title, () => {
     tabs = await prepare();
     [kari, maja, ola] = tabs;
   }, limit);
-  after(async () => { for (const tab of tabs) await tab.context.close(); }, limit);
+  after(async () => { for (const tab of tabs) await tab.close(); }, limit);
 
   test('an author edits a message, and all see the new text', limit, async () => {
     await kari.say('Tea at tree?');
@@ -131,7 +132,7 @@ const story = (title, prepare) => describe(title, () => {
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
     const list = await browser.visit(cluster.up[0].url, '/');
     await list.page.locator('.list li[id="home/tea-house"] .last', { hasText: 'Kari: This message was removed.' }).waitFor();
-    await list.context.close();
+    await list.close();
   });
 
   test('the head of the room shows its description', limit, async () => {
@@ -148,7 +149,7 @@ const story = (title, prepare) => describe(title, () => {
 const people = ['Kari', 'Maja', 'Ola'];
 const visitAll = () => Promise.all(people.map((name, i) => browser.visit(cluster.nodes[i].url, '/tea-house', { name })));
 
-story('with three nodes', visitAll);
+story('with three nodes', {}, visitAll);
 
 describe('while a node dies', () => {
   test('what people did on it happens once', limit, async () => {
@@ -165,10 +166,10 @@ describe('while a node dies', () => {
       await shows(tab, number, '.re', '👍 1');
       await tab.page.locator('#messages li', { hasText: 'I have it' }).locator('.quote', { hasText: 'Who has the key?' }).waitFor();
     }
-    for (const tab of [kari, maja, ola]) await tab.context.close();
+    for (const tab of [kari, maja, ola]) await tab.close();
   });
 
-  story('with two of three nodes', async () => {
+  story('with two of three nodes', onlyInRelease, async () => {
     const [one, two] = cluster.nodes;
     return [await browser.visit(one.url, '/tea-house', { name: 'Kari' }), await browser.visit(two.url, '/tea-house', { name: 'Maja' }),
       await browser.visit(two.url, '/tea-house', { name: 'Ola' })];
@@ -179,9 +180,9 @@ describe('the browser keeps no text of a removed message', () => {
   let tab, node;
   before(async () => {
     [node] = cluster.up;
-    tab = await browser.visit(node.url, '/secrets', { name: 'Kari' });
+    tab = await browser.visit(node.url, '/secrets', { name: 'Kari', isNew: true });
   }, limit);
-  after(() => tab.context.close(), limit);
+  after(() => tab.close(), limit);
 
   const kept = () => tab.page.evaluate(() => JSON.stringify([{ ...localStorage }, document.body.textContent, document.querySelector('#compose').value]));
   const forgets = word => until(`the browser has no "${word}"`, async () => !(await kept()).includes(word));
@@ -269,7 +270,7 @@ describe('the toolbar', () => {
     await tab.say('second');
     number = await newest(tab);
   }, limit);
-  after(() => tab.context.close(), limit);
+  after(() => tab.close(), limit);
 
   test('people reach it with the keyboard alone', limit, async () => {
     const { keyboard } = tab.page;
@@ -320,7 +321,7 @@ describe('the toolbar', () => {
     await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
     await touched.page.getByRole('button', { name: 'React with 👍' }).tap();
     await shows(touched, number, '.re', '👍 1');
-    await touched.context.close();
+    await touched.close();
   });
 });
 
@@ -360,7 +361,7 @@ describe('the address of a message', () => {
       await tab.page.mouse.wheel(0, -1500);
       return JSON.stringify(await runs(tab)) === '[[1,300]]';
     }, 30_000);
-    await tab.context.close();
+    await tab.close();
   });
 
   test('works without JavaScript', limit, async () => {
@@ -371,7 +372,7 @@ describe('the address of a message', () => {
     await line(tab, numbers[40]).waitFor();
     await tab.page.getByRole('link', { name: 'Later messages' }).click();
     await line(tab, numbers[75]).waitFor();
-    await tab.context.close();
+    await tab.close();
   });
 
   test('of no message says so', limit, async () => {
@@ -390,6 +391,6 @@ describe('the address of a message', () => {
     await tab.box.focus();
     await tab.page.keyboard.press('Control+V');
     assert.equal(await tab.text, `${one.url}/long/${numbers[299]}`);
-    await tab.context.close();
+    await tab.close();
   });
 });

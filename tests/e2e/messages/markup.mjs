@@ -1,6 +1,6 @@
 // Messages in a browser: the markup of docs/markup.md, and text that only looks like it.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
@@ -10,10 +10,11 @@ let cluster, browser, node;
 const limit = { timeout: deadline(60_000) };
 
 before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
   [node] = cluster.nodes;
 }, { timeout: deadline(60_000) });
 
+afterEach(() => browser.closeTabs(), limit);
 after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
 /* Sends the texts to a room. Resolves to the elements that show them. */
@@ -75,7 +76,7 @@ test('people can be mentioned by any name, and see it', limit, async () => {
       return all.filter(element => getComputedStyle(element).backgroundColor !== usual).map(element => element.textContent);
     });
     assert.deepEqual(marked, Array(text.split('@').length - 1).fill(`@${name}`), name);
-    await tab.page.close();
+    await tab.close();
   }
 });
 

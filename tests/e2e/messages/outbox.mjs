@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Keys } from '../../lib/keyboard.mjs';
 import { BrowserLink, hosts, startBehindLinks } from '../../lib/browser_link.mjs';
-import { isAll } from '../../lib/scope.mjs';
+import { isAll, isRelease } from '../../lib/scope.mjs';
 import { addRooms, enable } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
@@ -18,7 +18,7 @@ const rooms = Array.from({ length: 30 }, (_, i) => `room-${10 + i}`);
 let cluster, browser;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts })]);
+  [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts, reusesTabs: true })]);
   await enable(cluster);
   await addRooms(cluster, 'Kari', rooms);
 }, limit);
@@ -26,7 +26,7 @@ before(async () => {
 after(() => tearDown(browser, cluster), limit);
 
 const freshRoom = () => rooms.shift();
-const visit = room => browser.visit(cluster.nodes[0].link.url, `/${room}`, { name: 'Kari', team: cluster });
+const visit = (room, options) => browser.visit(cluster.nodes[0].link.url, `/${room}`, { name: 'Kari', team: cluster, ...options });
 const press = (tab, key) => tab.page.keyboard.press(key);
 
 /* Returns the room's messages in order, as soon as it has `count` of them. */
@@ -47,7 +47,7 @@ describe('six sentences without a pause arrive once, complete and in order', () 
   const typed = keysOf(sentences);
 
   test('however slow the line is', limit, async () => {
-    await Promise.all((isAll ? [0, 120, 300, 600] : [0, 300]).map(async latency => {
+    await Promise.all((isAll ? [0, 120, 300, 600] : isRelease ? [0, 300] : [300]).map(async latency => {
       const room = freshRoom(), link = await BrowserLink.open(cluster.nodes[1]);
       // On a busy machine a page may give up the connection. The other nodes do not know the
       // address of the link.
@@ -55,7 +55,7 @@ describe('six sentences without a pause arrive once, complete and in order', () 
       link.latency = latency;
       await (await Keys.of(tab)).type(typed);
       await allArrive(tab, room);
-      await tab.page.close();
+      await tab.close();
     }));
   });
 
@@ -71,7 +71,7 @@ describe('six sentences without a pause arrive once, complete and in order', () 
     await until('the page gives the line more time', () => tab.page.evaluate(() => window.liveSocket.isConnected()
       && window.liveSocket.socket.heartbeatIntervalMs < 30_000 && window.liveSocket.socket.heartbeatIntervalMs > 6_000), 60_000);
     await allArrive(tab, room, ['Back in a minute']);
-    await tab.page.close();
+    await tab.close();
   });
 
   test('while the node that serves the page is killed', limit, async () => {
@@ -84,7 +84,7 @@ describe('six sentences without a pause arrive once, complete and in order', () 
     await tab.assertSamePage();
     cluster.nodes[0].begin();
     await cluster.ready();
-    await tab.page.close();
+    await tab.close();
   });
 
   test('while the line is dead without an error: within 10 s the page is on another node', limit, async context => {
@@ -108,7 +108,7 @@ describe('six sentences without a pause arrive once, complete and in order', () 
     await keys.type('\n');
     await allArrive(tab, room, [...sentences, 'and a draft']);
     await tab.assertSamePage();
-    await tab.page.close();
+    await tab.close();
   });
 });
 
@@ -130,7 +130,7 @@ describe('while another room opens', () => {
       assert.deepEqual(await history(here, 1), ['back again']);
       assert.deepEqual(await history(there, 1), ['hello there']);
       await tab.assertSamePage();
-      await tab.page.close();
+      await tab.close();
     });
   }
 
@@ -139,14 +139,14 @@ describe('while another room opens', () => {
     await tab.page.locator('.side a[href="/cluster"]').dispatchEvent('click');
     await tab.page.locator('.nodes').waitFor();
     await until('nothing of ours has the focus', () => tab.page.evaluate(() => document.activeElement.tagName !== 'TEXTAREA'));
-    await tab.page.close();
+    await tab.close();
   });
 });
 
 describe('a draft', () => {
   test('belongs to its room, and is there after a return', limit, async () => {
     const [here, there] = [freshRoom(), freshRoom()];
-    const tab = await visit(here);
+    const tab = await visit(here, { isNew: true });
     await tab.type('for here');
     await tab.page.locator('.side a[href="/cluster"]').dispatchEvent('click');
     await tab.page.locator('.cards, .nodes').first().waitFor();
@@ -173,11 +173,11 @@ describe('a draft', () => {
     await tab.page.goForward();
     await until('the other draft is there', async () => await tab.text === 'for there');
     assert.deepEqual(await tab.texts(), []);
-    await tab.page.close();
+    await tab.close();
   });
 
   test('is the same in two tabs, so that neither overwrites the other', limit, async () => {
-    const room = freshRoom(), tab = await visit(room);
+    const room = freshRoom(), tab = await visit(room, { isNew: true });
     const other = await browser.tab({ like: tab });
     await other.open(`${cluster.nodes[0].link.url}/${room}`);
     for (const one of [tab, other]) await one.page.evaluate(() => new Promise(done => { window.liveSocket.disconnect(done); }));
@@ -197,7 +197,7 @@ describe('the keyboard', () => {
     assert.equal(await tab.text, '\u65e5\u672c\u8a9e\n');
     await keys.type('and more\n');
     await allArrive(tab, room, ['\u65e5\u672c\u8a9e\nand more']);
-    await tab.page.close();
+    await tab.close();
   });
 
   test('Enter works the same without a connection, and the message is sent later', limit, async () => {
@@ -209,7 +209,7 @@ describe('the keyboard', () => {
     await tab.page.evaluate(() => window.liveSocket.connect());
     await keys.type('\n');
     await allArrive(tab, room, ['one', 'two', 'three']);
-    await tab.page.close();
+    await tab.close();
   });
 
   test('text can be dropped into the box', limit, async () => {
@@ -217,7 +217,7 @@ describe('the keyboard', () => {
     const { x, y, height } = await tab.box.boundingBox();
     await keys.drop('from elsewhere', { x: x + 20, y: y + height / 2 });
     assert.equal(await tab.text, 'from elsewhere');
-    await tab.page.close();
+    await tab.close();
   });
 });
 
@@ -237,7 +237,7 @@ describe('a message that is refused', () => {
     await tab.box.fill('half a \ud83c cup\u0000, and a saucer');
     await press(tab, 'Enter');
     await allArrive(tab, room, ['half a \ufffd cup, and a saucer']);
-    await tab.page.close();
+    await tab.close();
   });
 });
 
@@ -250,7 +250,7 @@ describe('an unsent message', () => {
   }
 
   test('is sent from another tab, or at the next visit', limit, async () => {
-    const room = freshRoom(), tab = await visit(room);
+    const room = freshRoom(), tab = await visit(room, { isNew: true });
     const other = await browser.tab({ like: tab });
     await other.open(`${cluster.nodes[0].link.url}/${room}`);
     await write(tab, 'from a tab that was closed');
@@ -270,7 +270,7 @@ describe('an unsent message', () => {
     ['has no room left', () => { Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError'); }; }],
   ]) {
     test(`in a browser that ${what} the page works, and warns before such a message is lost`, limit, async () => {
-      const room = freshRoom(), tab = await browser.tab();
+      const room = freshRoom(), tab = await browser.tab({ isNew: true });
       await tab.page.addInitScript(spoil);
       await tab.signIn(cluster, cluster.nodes[0].link.url, 'Kari');
       await tab.open(`${cluster.nodes[0].link.url}/${room}`);
@@ -282,7 +282,7 @@ describe('an unsent message', () => {
       assert.equal((await warned).type(), 'beforeunload');
       await tab.page.evaluate(() => window.liveSocket.connect());
       await allArrive(tab, room, ['sent', 'not sent']);
-      await tab.page.close();
+      await tab.close();
     });
   }
 });

@@ -14,7 +14,7 @@ const fenced = (...lines) => ['```', ...lines, '```\n'].join('\n');
 let cluster, node, browser, room, count = 0;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([startTeam(), Browser.start()]);
+  [cluster, browser] = await Promise.all([startTeam(), Browser.start({ reusesTabs: true })]);
   [node] = cluster.nodes;
   for (const name of ['Kari', 'Ola', 'Maja']) await tokenOf(cluster, name);
 }, limit);
@@ -27,7 +27,7 @@ const visit = (path, name = 'Kari', options = {}) =>
   browser.visit(node.url, path, { name, team: cluster, ...options });
 const group = (name, tests) => describe(name, () => {
   beforeEach(() => addRooms(cluster, 'Kari', [room = `tea${++count}`]), limit);
-  afterEach(() => Promise.all(browser.tabs.map(tab => tab.context.close())), limit);
+  afterEach(() => browser.closeTabs(), limit);
   tests();
 });
 

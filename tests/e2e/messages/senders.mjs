@@ -14,7 +14,7 @@ const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile:
 let browser, cluster, node;
 
 before(async () => {
-  browser = await Browser.start();
+  browser = await Browser.start({ reusesTabs: true });
   cluster = await Cluster.start({ options: ['--chat-rate', '0'] });
   [node] = cluster.nodes;
   await until('the node knows all addresses', async () =>
@@ -54,7 +54,7 @@ test('a new name begins a new heading: unsent, in the room and in a thread', lim
     said.push(`${name}: yes`);
     await becomes(() => linesOf(alice, '#replies'), said);
   }
-  await alice.context.close();
+  await alice.close();
 });
 
 test('a new name reaches the other tabs, which keep their drafts', limit, async () => {
@@ -67,7 +67,7 @@ test('a new name reaches the other tabs, which keep their drafts', limit, async 
   await room.page.locator('.phx-connected .me', { hasText: 'Ola' }).waitFor();
   await room.type('\n');
   await becomes(() => linesOf(room), ['Ola: draft']);
-  await room.context.close();
+  await room.close();
 });
 
 test('stored history has the right names, also beyond the cache', limit, async () => {
@@ -88,7 +88,7 @@ test('stored history has the right names, also beyond the cache', limit, async (
   const tab = await browser.visit(node.url, `/stored/${number}`);
   assert.deepEqual((await linesOf(tab)).slice(0, 3), ['Alice: one', 'Bob: two', 'Bob: three']);
   assert.deepEqual((await heads(tab)).slice(0, 3), ['Alice', 'Bob', 'tester']);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the first line after a gap names its sender', limit, async () => {
@@ -110,17 +110,17 @@ test('the first line after a gap names its sender', limit, async () => {
       }),
   );
   assert.equal(shown, 'Bob: ');
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a new visitor can type their name at once', limit, async () => {
-  const tab = await browser.visit(node.url, '/lobby');
+  const tab = await browser.visit(node.url, '/lobby', { isNew: true });
   await until('the field has the focus', () => tab.hasFocus());
   await tab.page.keyboard.type('Ka');
   await tab.leaveBox();
   await tab.page.keyboard.type('ri');
   assert.equal(await tab.text, 'Kari');
-  await tab.context.close();
+  await tab.close();
 });
 
 test('each page names its node once, also on a phone', limit, async () => {
@@ -130,7 +130,7 @@ test('each page names its node once, also on a phone', limit, async () => {
       await tab.open(node.url + path);
       assert.deepEqual(await tab.page.locator('.serving:visible').allInnerTexts(), [node.name]);
     }
-    await tab.context.close();
+    await tab.close();
   }
 });
 
@@ -142,7 +142,7 @@ test('"Or go on at" keeps the host name, and with it the person', limit, async (
   await bob.page.locator('.lost a', { hasText: other.name }).dispatchEvent('click');
   await bob.page.waitForURL(`**:${other.httpPort}/lobby`);
   assert.equal(await bob.page.locator('.me .name').innerText(), 'Bob');
-  await alice.context.close();
+  await alice.close();
 });
 
 test('while the nodes die in turn, the page shows only the strip that is true', limit, async () => {

@@ -11,7 +11,7 @@ const limit = { timeout: deadline(60_000) };
 const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
 let browser;
 
-before(async () => { browser = await Browser.start(); }, limit);
+before(async () => { browser = await Browser.start({ reusesTabs: true }); }, limit);
 after(() => browser?.stop(), limit);
 
 const beside = tab => tab.page.evaluate('[...document.querySelectorAll("#replies > li")].map(livetea.Lines.text)');
@@ -83,7 +83,7 @@ describe('in an open cluster', () => {
         assert.equal(await kari.text, 'a draft');
         await kari.assertSamePage();
       } finally {
-        for (const tab of [ola, kari]) await tab.context.close();
+        for (const tab of [ola, kari]) await tab.close();
         if (own !== browser) await own.stop();
       }
     });
@@ -107,7 +107,7 @@ describe('in an open cluster', () => {
     await becomes(() => beside(ola), ['Long ago', 'two!']);
     await becomes(() => ola.page.locator(`#m-${first} .thread b`).innerText(), '1 reply');
     assert.equal(await isInSight(ola, `#m-${first}`), true, 'the room has kept its place');
-    for (const tab of [ola, kari]) await tab.context.close();
+    for (const tab of [ola, kari]) await tab.close();
   });
 
   test('a long thread hides neither the room nor its own replies', limit, async () => {
@@ -136,7 +136,7 @@ describe('in an open cluster', () => {
     await tab.page.locator('#reply').pressSequentially('the last word\n');
     await becomes(() => tab.path(), `/long/thread/${first}`);
     assert.match((await new Guest(two).open('/long')).html, /Earlier messages/);
-    await tab.context.close();
+    await tab.close();
   });
 
   test('a room is read although only replies are among its newest messages', limit, async () => {
@@ -150,7 +150,7 @@ describe('in an open cluster', () => {
     await until('the page has reported it', () => tab.named('look').some(frame => frame[4].number === first));
     await patch(tab, '/lobby');
     await becomes(() => tab.title, '#lobby - Live Tea');
-    await tab.context.close();
+    await tab.close();
   });
 
   test('smileys stay, and typing goes on after a tick and after a removal', limit, async () => {
@@ -179,7 +179,7 @@ describe('in an open cluster', () => {
     await ola.say('one more diff');
     await kari.sees('one more diff');
     assert.doesNotMatch(await kari.page.locator('#panel').innerText(), /secret/);
-    for (const tab of [ola, kari]) await tab.context.close();
+    for (const tab of [ola, kari]) await tab.close();
   });
 
   test('on a phone the thread covers the room, and Back returns to the same place', limit, async () => {
@@ -193,7 +193,7 @@ describe('in an open cluster', () => {
     await tab.accessible();
     await tab.page.goBack();
     await becomes(async () => (await line.boundingBox())?.y, y);
-    await tab.context.close();
+    await tab.close();
   });
 
   test('without JavaScript, people read a thread and reply', limit, async () => {
@@ -209,7 +209,7 @@ describe('in an open cluster', () => {
     assert.equal(await page.locator('#messages > li').count(), 1);
     await page.goto(`${one.url}/lobby/thread/${first}`);
     await page.getByText('There is no such thread in this room.').waitFor();
-    for (const each of [context, named.context]) await each.close();
+    for (const each of [context, named]) await each.close();
   });
 
   test('pins are listed from the head, for everybody, until their message is removed', limit, async () => {
@@ -231,7 +231,7 @@ describe('in an open cluster', () => {
     await act(kari, '#messages > li:first-child', 'More actions', 'Remove');
     await kari.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
     await ola.page.getByText('Nothing is pinned yet').waitFor();
-    for (const tab of [ola, kari]) await tab.context.close();
+    for (const tab of [ola, kari]) await tab.close();
   });
 
   test('an open thread and its draft survive the death of their node', limit, async () => {
@@ -244,7 +244,7 @@ describe('in an open cluster', () => {
     await post('storm', 'from elsewhere', { thread: first });
     await becomes(async () => (await beside(tab)).sort(), ['Still there?', 'from elsewhere', 'half a thought']);
     assert.deepEqual(await inRoom(tab), ['Still there?']);
-    await tab.context.close();
+    await tab.close();
   });
 });
 
@@ -266,7 +266,7 @@ describe('with accounts', () => {
     await kari.connected();
   }, limit);
   after(async () => {
-    await kari?.context.close();
+    await kari?.close();
     await cluster?.down();
   }, limit);
 

@@ -21,7 +21,7 @@ const messages = [
 let cluster, browser, one;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
   [one] = cluster.nodes;
   for (const [sender, text] of messages) await one.post('lobby', text, { sender });
 }, limit);
@@ -38,7 +38,7 @@ async function look(tab) {
       await tab.accessible(`${viewport.width} px, ${colorScheme}`).catch(error => found.push(error.message));
     }
   }
-  await tab.context.close();
+  await tab.close();
   if (found.length > 0) assert.fail(found.join('\n'));
 }
 
@@ -76,7 +76,7 @@ test('a room where somebody types, with unread messages elsewhere', limit, async
   await one.post('garden', 'And on Tuesdays?', { sender: 'Ola' });
   await kari.page.locator('.side a[href="/garden"] .count').waitFor({ state: 'visible' });
   await look(kari);
-  await ola.context.close();
+  await ola.close();
 });
 
 test('a room scrolled up to older messages', limit, async () => {

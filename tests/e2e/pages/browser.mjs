@@ -14,7 +14,7 @@ let cluster, browser, one, two;
 let rooms = 0;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
   [one, two] = cluster.nodes;
 }, { timeout: deadline(60_000) });
 
@@ -45,7 +45,7 @@ const topOf = (tab, id) => tab.page.locator(`#${id}`).evaluate(item => item.getB
 
 /* Closes the pages, so that they do not slow down later tests. */
 async function leave(...tabs) {
-  for (const tab of tabs) await tab.page.close();
+  for (const tab of tabs) await tab.close();
 }
 
 /* Tests the message box, with this latency. */
@@ -192,7 +192,7 @@ function writing(latency) {
 describe('a room', () => {
   test('a page opens, is live, has a title and reports no errors', limit, async () => {
     const room = freshRoom();
-    const a = await browser.visit(one.url, `/${room}`);
+    const a = await browser.visit(one.url, `/${room}`, { isNew: true });
     assert.equal(await a.title, `#${room} - Live Tea`);
     assert.match(await a.page.locator('#lt').getAttribute('class'), /phx-connected/);
     // A newcomer can read at once, but needs a name to write.
@@ -446,6 +446,37 @@ describe('between rooms', () => {
     await a.assertSamePage();
     await leave(a);
   });
+});
+
+test('a reused tab has nothing of its last test', limit, async () => {
+  const url = `${one.url}/robots.txt`;
+  const stateOf = async ({ page, context }) => {
+    await page.goto(url);
+    return [await context.cookies(), await page.evaluate(async () => ({
+      stored: [{ ...localStorage }, { ...sessionStorage }, await indexedDB.databases()],
+      entries: history.length,
+      width: innerWidth,
+      isDark: matchMedia('(prefers-color-scheme: dark)').matches,
+      hasScript: 'planted' in window,
+    }))];
+  };
+  const used = await enter(freshRoom()), { page } = used;
+  await used.type('a draft');
+  await page.addInitScript(() => { window.planted = true; });
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.evaluate(() => new Promise(done => {
+    addEventListener('pagehide', () => { localStorage.late = sessionStorage.late = 'yes'; });
+    indexedDB.open('planted').onsuccess = done;
+  }));
+  await used.close();
+
+  const [next, fresh] = [await browser.tab(), await browser.tab({ isNew: true })];
+  assert.equal(next.page === page, !!browser.pool);
+  assert.deepEqual(await stateOf(next), await stateOf(fresh));
+  await next.page.route(url, route => route.abort());
+  await leave(next, fresh);
+  assert.ok(page.isClosed(), 'a page with a route is not kept');
 });
 
 describe('with a latency of 800 ms', onlyInAll, () => {

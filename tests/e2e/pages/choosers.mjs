@@ -7,7 +7,7 @@ import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster, top } from '../../lib/cluster.mjs';
 import { visit } from '../../lib/phoenix.mjs';
-import { onlyInAll } from '../../lib/scope.mjs';
+import { isRelease, onlyInAll } from '../../lib/scope.mjs';
 import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
@@ -30,9 +30,9 @@ async function openEmoji() {
   await tab.page.locator('#emoji [role=option]').first().waitFor();
 }
 
-/* Checks the page in both colour schemes. LIVETEA_PICTURES names a folder for screenshots. */
+/* Checks the page with axe-core. LIVETEA_PICTURES names a folder for screenshots. */
 async function looksRight(name) {
-  for (const colorScheme of ['dark', 'light']) {
+  for (const colorScheme of isRelease || process.env.LIVETEA_PICTURES ? ['dark', 'light'] : ['light']) {
     await tab.page.emulateMedia({ colorScheme });
     await tab.accessible(`${name}, ${colorScheme}`);
     if (process.env.LIVETEA_PICTURES) await tab.page.screenshot({ path: `${process.env.LIVETEA_PICTURES}/${name}-${colorScheme}.png` });
@@ -47,7 +47,7 @@ async function inTab(other, does) {
     await does();
   } finally {
     tab = first;
-    await other.page.close();
+    await other.close();
   }
 }
 
@@ -61,12 +61,12 @@ const react = (view, room, about, text) => until('the reaction is answered', asy
   return !answer.wait && answer;
 });
 
-before(async () => { browser = await Browser.start(); }, limit);
+before(async () => { browser = await Browser.start({ reusesTabs: true }); }, limit);
 after(() => browser?.stop(), limit);
 
 async function end() {
   try {
-    await tab?.context.close();
+    await tab?.close();
   } finally {
     await cluster?.down();
   }

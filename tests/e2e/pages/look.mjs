@@ -12,7 +12,7 @@ const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 let cluster, browser, one;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }), Browser.start()]);
+  [cluster, browser] = await Promise.all([Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
   [one] = cluster.nodes;
 }, limit);
 
@@ -49,7 +49,7 @@ test('the log, day lines, head and message box share a centred column', limit, a
   assert.ok(Math.abs((box.left + box.right) - (main.left + main.right)) < 2, 'centred');
   for (const { left } of [avatar, title]) assert.ok(Math.abs(left - box.left) < 2, `${left}, ${box.left}`);
   assert.ok(Math.abs(day.left + day.right - box.left - box.right) < 20);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('people with a name see the rooms first; newcomers see an introduction', limit, async () => {
@@ -60,7 +60,7 @@ test('people with a name see the rooms first; newcomers see an introduction', li
   assert.equal(await tab.page.locator('.slogan').count(), 0);
   await tab.page.locator('.list li').first().waitFor({ state: 'visible' });
   assert.ok((await place(tab, '.list li')).top < 300);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('who changes their name meets the field first, and reads what signing out means', limit, async () => {
@@ -69,7 +69,7 @@ test('who changes their name meets the field first, and reads what signing out m
   await tab.page.keyboard.press('Tab');
   assert.equal(await tab.hasFocus('#rename-form input[name=name]'), true);
   await tab.page.locator('#forget-form', { hasText: 'Nobody can edit your messages then' }).waitFor();
-  await tab.context.close();
+  await tab.close();
 });
 
 test('without problems, only one small element names the node', limit, async () => {
@@ -83,7 +83,7 @@ test('without problems, only one small element names the node', limit, async () 
     const names = text => text.match(/\btea-\d|\d of \d/g)?.length;
     assert.ok(names(here) > 0, here);
     assert.equal(names(all), names(here), path);
-    await tab.context.close();
+    await tab.close();
   }
 });
 
@@ -102,7 +102,7 @@ test('a list has space above and below', limit, async () => {
   }));
   assert.equal(gaps.length, texts.length);
   for (const gap of gaps.flat()) assert.ok(gap >= 4 && gap <= 16, `${gap}`);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('an error about a room is next to its field, even with many rooms', limit, async () => {
@@ -114,14 +114,14 @@ test('an error about a room is next to its field, even with many rooms', limit, 
   const [field, hint] = [await place(tab, '#room'), await place(tab, '#room-hint')];
   assert.ok(hint.top >= field.bottom && hint.top - field.bottom < 40);
   assert.ok(hint.bottom < 800);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the head of a room says who is here, also on a phone', limit, async () => {
   const [kari, ola] = [await visit('/people', 'Kari', phone), await visit('/people', 'Ola')];
   await kari.page.getByRole('button', { name: '2 here now: Kari and Ola' }).waitFor({ state: 'visible' });
-  await kari.context.close();
-  await ola.context.close();
+  await kari.close();
+  await ola.close();
 });
 
 test('the day stays visible while its messages scroll', limit, async () => {
@@ -139,7 +139,7 @@ test('the day stays visible while its messages scroll', limit, async () => {
   await second.page.locator('#log').evaluate(element => { element.scrollTop = -element.scrollHeight; });
   await until('the first message is there', async () => (await second.texts()).length === 70);
   assert.deepEqual(await second.page.locator('.day').allInnerTexts(), ['Today']);
-  for (const one of [tab, second]) await one.context.close();
+  for (const one of [tab, second]) await one.close();
 });
 
 test('after midnight "Today" is the new day, also above messages loaded by scrolling', limit, async () => {
@@ -152,7 +152,7 @@ test('after midnight "Today" is the new day, also above messages loaded by scrol
   await tab.page.clock.setFixedTime(Date.now() + 24 * 60 * 60 * 1000);
   await say('midnight', ['good night']);
   await until('the day has another name', async () => (await days()).join() === 'Yesterday');
-  await tab.context.close();
+  await tab.close();
 });
 
 test('on a phone every message shows its time, and the box is at the end of the page', limit, async () => {
@@ -166,8 +166,8 @@ test('on a phone every message shows its time, and the box is at the end of the 
   await tab.page.locator('.typing').first().waitFor();
   const [typing, last, box] = [await place(tab, '.typing'), await place(tab, '#messages li:last-child'), await place(tab, '.box')];
   assert.ok(typing.top >= last.bottom - 1 && typing.bottom <= box.top + 1, 'nothing is covered');
-  await tab.context.close();
-  await ola.context.close();
+  await tab.close();
+  await ola.close();
 });
 
 test('on a phone nothing in the head of a page is cut off', limit, async () => {
@@ -179,7 +179,7 @@ test('on a phone nothing in the head of a page is cut off', limit, async () => {
     const parts = await tab.page.locator('.head > *').evaluateAll(all => all.filter(part => part.checkVisibility()).map(part => part.getBoundingClientRect().toJSON()));
     for (const { top, bottom, right } of parts) assert.ok(top >= head.top && bottom <= head.bottom && right <= head.right, `${path}: ${top} to ${bottom}`);
   }
-  await tab.context.close();
+  await tab.close();
 });
 
 test('without a connection the Send button looks the same, because messages wait', limit, async () => {
@@ -194,7 +194,7 @@ test('without a connection the Send button looks the same, because messages wait
   await tab.page.locator('#outgoing li', { hasText: 'on my way' }).waitFor();
   await tab.page.evaluate(() => window.liveSocket.disconnect(() => window.liveSocket.connect()));
   await tab.sees('on my way');
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a larger font of the browser enlarges messages and the box, and the log still follows', limit, async () => {
@@ -214,7 +214,7 @@ test('a larger font of the browser enlarges messages and the box, and the log st
     const [last, box] = [await place(tab, '#messages li:last-child'), await place(tab, '.box')];
     assert.ok(last.bottom <= box.top, 'the newest message is in sight');
   }
-  await tab.context.close();
+  await tab.close();
 });
 
 /* Returns the WCAG contrast of a colour with the page, or with white, as the browser draws them. */
@@ -240,7 +240,7 @@ test('initials are readable on each of the 24 colours', limit, async () => {
     const found = await contrast(tab, '#messages .ava', 'backgroundColor', '#fff');
     assert.ok(found >= 4.5, `h${i}: ${found}`);
   }
-  await tab.context.close();
+  await tab.close();
 });
 
 test('text fields have visible borders', limit, async () => {
@@ -252,7 +252,7 @@ test('text fields have visible borders', limit, async () => {
     }
     await tab.page.goto(`${one.url}/borders`);
     assert.ok(await contrast(tab, '.box', 'borderTopColor') >= 3);
-    await tab.context.close();
+    await tab.close();
   }
 });
 
@@ -264,7 +264,7 @@ test('the message box has the focus, and the first link of the page leads there'
   assert.equal(await first.innerText(), 'Skip to the message box');
   await tab.page.keyboard.press('Enter');
   await until('the box has the focus', () => tab.hasFocus());
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the cluster page draws no curve without measurements', limit, async () => {
@@ -274,7 +274,7 @@ test('the cluster page draws no curve without measurements', limit, async () => 
       all.map(tile => [tile.querySelector('.big-n').textContent !== '-', !!tile.querySelector('path').getAttribute('d')]));
     return tiles.length === 4 && tiles.every(([hasValue, hasCurve]) => hasValue === hasCurve);
   });
-  await tab.context.close();
+  await tab.close();
 });
 
 test('@Pri and Tab complete a name', limit, async () => {
@@ -287,14 +287,14 @@ test('@Pri and Tab complete a name', limit, async () => {
   await tab.page.locator('.complete, #complete').waitFor({ state: 'hidden' });
   await tab.page.keyboard.type('or mail@priya');
   assert.equal(await tab.page.locator('.complete, #complete').filter({ hasText: 'Priya' }).isVisible(), false);
-  await tab.context.close();
+  await tab.close();
   // Phones have no Tab key.
   const other = await visit('/names', 'Ola', phone);
   await other.type('谢谢@pri');
   await other.page.locator('.complete, #complete li', { hasText: 'Priya Sharma' }).tap();
   assert.equal(await other.text, '谢谢@Priya Sharma ');
   assert.equal(await other.hasFocus(), true);
-  await other.context.close();
+  await other.close();
 });
 
 test('a click on a message\'s time makes a link to it, even for old messages', limit, async () => {
@@ -313,7 +313,7 @@ test('a click on a message\'s time makes a link to it, even for old messages', l
     });
   });
   assert.match(await other.page.locator(`#m-${number} .body`).innerText(), /line 10$/);
-  for (const one of [tab, other]) await one.context.close();
+  for (const one of [tab, other]) await one.close();
 });
 
 test('the time of a message has the full date', limit, async () => {
@@ -321,7 +321,7 @@ test('the time of a message has the full date', limit, async () => {
   const tab = await visit('/date', 'Kari', { locale: 'en-GB' });
   await tab.page.locator('#messages time').hover();
   assert.match(await tab.page.locator('#messages time').getAttribute('title'), /^\w+day,? \d+ \w+ 20\d\d/);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the box grows with its text, also without field-sizing', limit, async () => {
@@ -338,7 +338,7 @@ test('the box grows with its text, also without field-sizing', limit, async () =
     await tab.page.keyboard.press('Enter');
     await until('it is small again', async () => (await place(tab, '#compose')).height === height);
   }
-  await tab.context.close();
+  await tab.close();
 });
 
 test('older messages stay in place for their reader, even without scroll anchoring', limit, async () => {
@@ -355,5 +355,5 @@ test('older messages stay in place for their reader, even without scroll anchori
     await tab.drawn();
     assert.ok(Math.abs((await place(tab, line)).top - top) < 1, anchor);
   }
-  await tab.context.close();
+  await tab.close();
 });

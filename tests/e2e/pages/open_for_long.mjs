@@ -17,13 +17,13 @@ let team, node, browser;
 before(async () => {
   [team, browser] = await Promise.all([
     startTeam({ options: ['--chat-rate', '0'] }),
-    Browser.start({ kind: 'chromium' }),
+    Browser.start({ kind: 'chromium', reusesTabs: true }),
   ]);
   [node] = team.nodes;
   await addRooms(team, 'Maja', ['busy', 'hole', 'covered', 'title', 'replies']);
 }, limit);
 
-afterEach(() => Promise.all(browser.tabs.map(tab => tab.context.close())));
+afterEach(() => browser.closeTabs());
 
 after(() => tearDown(browser, team), limit);
 

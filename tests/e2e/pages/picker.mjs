@@ -40,9 +40,9 @@ before(async () => {
   kari = await tokenOf(cluster, 'Kari');
   sam = await addPerson(cluster, 'sam', { name: names.sam });
   for (const [login, name] of Object.entries(names).slice(1)) await operate(cluster, 'POST /api/accounts', { login, name, password });
-  browser = await Browser.start();
+  browser = await Browser.start({ reusesTabs: true });
 }, limit);
-afterEach(() => tab?.context.close(), limit);
+afterEach(() => tab?.close(), limit);
 after(() => tearDown(browser, cluster), limit);
 
 test('without JavaScript, a whole name chooses its person, and nobody if it is in doubt', limit, async () => {

@@ -11,7 +11,7 @@ const limit = { timeout: deadline(60_000) };
 let cluster, browser, one, two;
 
 before(async () => {
-  [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts })]);
+  [cluster, browser] = await Promise.all([startBehindLinks(), Browser.start({ hosts, reusesTabs: true })]);
   [one, two] = cluster.nodes;
 }, limit);
 
@@ -42,8 +42,8 @@ test('people on another node see that somebody types, until the message arrives'
   await until('nobody is typing any more', async () => !/typing/.test(await kari.hint), 2_000);
   const [, begun, came, ended] = await kari.page.evaluate(() => window.said);
   context.diagnostic(`seen ${begun.at - since} ms after the first key, gone ${(ended ?? came).at - came.at} ms after the message came`);
-  await kari.page.close();
-  await maja.page.close();
+  await kari.close();
+  await maja.close();
 });
 
 test('a new room says who is there, and is in the list', limit, async () => {
@@ -51,7 +51,7 @@ test('a new room says who is there, and is in the list', limit, async () => {
   await kari.page.locator('.head .present', { hasText: '1 here now' }).waitFor();
   assert.equal(await kari.page.locator('.side .rooms a[aria-current=page]').getAttribute('href'), '/brand-new');
   assert.equal(await kari.hasFocus(), true);
-  await kari.page.close();
+  await kari.close();
 });
 
 test('a name can be given after a failover, even at another host name', limit, async () => {
@@ -65,7 +65,7 @@ test('a name can be given after a failover, even at another host name', limit, a
   assert.equal((await tab.messages())[0].sender, 'Kari');
   one.begin();
   await cluster.ready();
-  await tab.page.close();
+  await tab.close();
 });
 
 test('after a failover, links within the chat lead to a node that is up, in the same tab', limit, async () => {
@@ -82,7 +82,7 @@ test('after a failover, links within the chat lead to a node that is up, in the 
     // The search opens over the page's connection, so its address keeps the host.
     const host = link === '.seek' ? await tab.server() : await tab.page.evaluate(() => location.host);
     assert.ok(cluster.up.some(node => node.link.host === host), host);
-    await tab.page.close();
+    await tab.close();
   }
   one.begin();
   await cluster.ready();
@@ -138,7 +138,7 @@ test('a reader of older messages keeps the place when the connection is replaced
   assert.equal((await ids()).length, count + 60);
   one.begin();
   await cluster.ready();
-  await tab.page.close();
+  await tab.close();
 });
 
 test('a page that is open for a long time keeps the newest lines, and can load the others', limit, async () => {
@@ -159,5 +159,5 @@ test('a page that is open for a long time keeps the newest lines, and can load t
   }, 20_000, 300);
   assert.deepEqual(await tab.texts(), Array.from({ length: 250 }, (_, i) => `message ${i + 1}`));
   await start.waitFor();
-  await tab.page.close();
+  await tab.close();
 });

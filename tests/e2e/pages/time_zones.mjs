@@ -39,7 +39,7 @@ before(async () => {
   const input = historyOf('tea', [['2021-07-01T22:30:00.000Z', 'in July'], ['2021-12-01T22:30:00.000Z', 'in December']]);
   const done = await run(['import', '-', '--data-dir', node.dataDir, '--node-name', node.name], { input });
   assert.equal(done.code, 0, done.err);
-  [browser] = await Promise.all([Browser.start(), node.start().ready()]);
+  [browser] = await Promise.all([Browser.start({ reusesTabs: true }), node.start().ready()]);
 }, limit);
 
 after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
@@ -53,7 +53,7 @@ test('the time of a message follows summer or winter time of its date', limit, a
   for (const timezoneId of ['Europe/Oslo', 'America/New_York', 'Asia/Calcutta']) {
     const tab = await browser.visit(node.url, '/tea', { timezoneId, locale });
     seen[timezoneId] = (await times(tab)).map(text => text.trim().replace(',', ''));
-    await tab.page.close();
+    await tab.close();
   }
   assert.deepEqual(seen, {
     'Europe/Oslo': ['Friday 2 July 2021', '00:30', 'Wednesday 1 December 2021', '23:30'],
@@ -69,7 +69,7 @@ test('the search shows and takes dates in the reader\'s time zone', limit, async
     await tab.page.getByRole('searchbox').fill(`since:${day} until:${day}`);
     await tab.page.keyboard.press('Enter');
     assert.equal(await tab.page.locator('.results .when').innerText(), `#tea, ${date}`);
-    await tab.context.close();
+    await tab.close();
   }
 });
 
@@ -82,7 +82,7 @@ test('without JavaScript the times are those of ui.timezone', limit, async () =>
   const tab = await browser.tab({ javaScriptEnabled: false });
   await tab.page.goto(`${node.url}/tea`);
   assert.deepEqual((await tab.page.locator('#messages time').allTextContents()), ['09:00', '09:30']);
-  await tab.page.close();
+  await tab.close();
 });
 
 /* Returns the distance from the right end of an element's last text to the right end of its line,
@@ -127,7 +127,7 @@ test('Hebrew and Arabic start at the right in the log, in lists and in the box',
   assert.equal(await preview.innerText(), 'שרה!: ומה עוד?');
   const right = where => preview.evaluate((element, selector) => (selector ? element.querySelector(selector) : element).getBoundingClientRect().right, where);
   assert.ok(Math.abs(await right() - await right('bdi')) < 1, 'the name is the first thing from the right');
-  for (const tab of [kari, sara, home]) await tab.page.close();
+  for (const tab of [kari, sara, home]) await tab.close();
 });
 
 test('names may use every script and emoji', limit, async () => {
@@ -138,7 +138,7 @@ test('names may use every script and emoji', limit, async () => {
   await tab.giveName(names[0]);
   await tab.say('from a page');
   assert.equal((await tab.messages()).at(-1).sender, names[0]);
-  await tab.page.close();
+  await tab.close();
 });
 
 test('an invalid name is refused with the rule', limit, async () => {
@@ -149,7 +149,7 @@ test('an invalid name is refused with the rule', limit, async () => {
   const refused = await node.say('names', 'by a program', { sender: 'x\ny' });
   assert.deepEqual([refused.status, refused.value.error], [422, 'invalid_name']);
   assert.match(refused.value.message, /all on one line/);
-  await tab.page.close();
+  await tab.close();
 });
 
 test('a node without tzdata says so once, and uses the present offset', limit, async () => {
@@ -161,7 +161,7 @@ test('a node without tzdata says so once, and uses the present offset', limit, a
       new Date(time.dateTime).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' }));
     // The page's script rewrites times, so read what the node sent.
     assert.ok(JSON.stringify(tab.received).includes(`>${right}</time>`));
-    await tab.page.close();
+    await tab.close();
     assert.equal(other.nodes[0].log().match(/no time zones/g).length, 1);
   } finally {
     await other.down();

@@ -24,7 +24,7 @@ const lists = (tab, logins) => until(`the panel lists ${logins}`, async () => {
 
 async function visit(t, login, path, options = {}) {
   const tab = await browser.tab(options);
-  t.after(() => tab.context.close());
+  t.after(() => tab.close());
   await tab.page.goto(node.url + path);
   await tab.page.fill('#login', login);
   await tab.page.fill('#password', password);
@@ -37,7 +37,7 @@ async function visit(t, login, path, options = {}) {
 }
 
 before(async () => {
-  [browser, cluster] = await Promise.all([Browser.start(), startTeam()]);
+  [browser, cluster] = await Promise.all([Browser.start({ reusesTabs: true }), startTeam()]);
   [node] = cluster.nodes;
   for (const [login, name, role] of [['kari', 'Kari N', 'admin'], ['ola', 'Ola H'], ['per', 'Per <B>'], ['zed', 'Anna Z']])
     tokens[login] = await addPerson(cluster, login, { name, role });
@@ -339,7 +339,7 @@ test('members read of nodes only in trouble, administrators always', limit, asyn
   t.after(() => three.down());
   three.people = { boss: await addPerson(three, 'boss', { role: 'admin' }) };
   const [boss, ola] = await Promise.all(['boss', 'ola'].map(name => browser.visit(three.nodes[0].url, '/lobby', { name, team: three })));
-  for (const tab of [boss, ola]) t.after(() => tab.context.close());
+  for (const tab of [boss, ola]) t.after(() => tab.close());
   for (const tab of [boss, ola]) tab.expectsLoss();
   await shows(boss, '.health', '3 of 3');
   await ola.page.locator('.health').waitFor({ state: 'hidden' });

@@ -14,7 +14,7 @@ describe('from a private room', () => {
   let cluster, node, browser, tab, token, cookie, secret, design, count = 0;
 
   before(async () => {
-    [cluster, browser] = await Promise.all([startTeam({ options: ['--chat-rate', '0'] }), Browser.start({ kind: 'chromium' })]);
+    [cluster, browser] = await Promise.all([startTeam({ options: ['--chat-rate', '0'] }), Browser.start({ kind: 'chromium', reusesTabs: true })]);
     [node] = cluster.nodes;
     token = await addPerson(cluster, 'kari');
     ({ cookie } = await new Guest(node).signIn('kari'));
@@ -67,7 +67,7 @@ describe('from a private room', () => {
     await tab.open(`${node.url}/${secret}`);
     await until('the topic "say" is joined', () => tab.named('look').length > 0);
   }, limit);
-  afterEach(() => tab?.context.close(), limit);
+  afterEach(() => tab?.close(), limit);
 
   for (const way of ['a click', 'Back']) {
     test(`the room chosen by ${way} stays in sight when the connection is lost, with its unsent words`, limit, async () => {

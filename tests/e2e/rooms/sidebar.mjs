@@ -13,7 +13,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 const limit = { timeout: deadline(90_000) };
 let browser;
 
-before(async () => { browser = await Browser.start(); }, limit);
+before(async () => { browser = await Browser.start({ reusesTabs: true }); }, limit);
 after(() => browser?.stop(), limit);
 
 /* The sidebar as people see it: "Rooms", "lobby", and "*ops @2" for a bold name with a badge, or
@@ -73,7 +73,7 @@ test('a new room\'s name and archiving show before the projections know the room
   await shows(tab, 'Mentions | Rooms | lobby | second | Direct messages');
   await must(node, 'PATCH /api/rooms/second', token, { archived: true });
   await shows(tab, 'Mentions | Rooms | lobby | Direct messages');
-  await tab.context.close();
+  await tab.close();
 });
 
 describe('with accounts', () => {
@@ -91,7 +91,7 @@ describe('with accounts', () => {
     [kari, phone, ola] = [await signIn('kari', cluster.nodes[1]), await signIn('kari', cluster.nodes[2]), await signIn('ola', cluster.nodes[0])];
   }, limit);
   after(async () => {
-    await Promise.all([kari, phone, ola].map(tab => tab?.context.close()));
+    await Promise.all([kari, phone, ola].map(tab => tab?.close()));
     await cluster?.down();
   }, limit);
 
@@ -128,7 +128,7 @@ describe('with accounts', () => {
     assert.doesNotMatch(JSON.stringify(per.received), new RegExp(`Board|${board}`));
     await press(kari, 'Add to this room');
     await shows(per, '*Mentions @1 | Rooms | *Board <1> @1 | lobby | Direct messages');
-    await per.context.close();
+    await per.close();
   });
 
   test('a member who is removed at another node hears nothing more, and is told why', limit, async () => {
@@ -319,7 +319,7 @@ describe('with accounts', () => {
     await has('Mentions | Rooms | cat | *cow 1 | *dog 2 | lobby | wasp');
     await uma.page.locator('[id="home/cow"]', { hasText: 'moo' }).waitFor();
     assert.deepEqual(await uma.page.locator('#home .name bdi').allTextContents(), ['dog', 'cat', 'cow', 'lobby', 'wasp']);
-    await uma.context.close();
+    await uma.close();
   });
 
   test('@here is highlighted only for those whom it has reached', limit, async () => {
@@ -341,7 +341,7 @@ describe('with accounts', () => {
     const later = await signIn('later', cluster.nodes[0]);
     await enter(later, 'kitchen');
     assert.deepEqual(await isHighlighted(later, number), [false, false]);
-    await Promise.all([early, later].map(tab => tab.context.close()));
+    await Promise.all([early, later].map(tab => tab.close()));
   });
 
   test('of read conversations the newest 30 are listed, and the home page has the others', limit, async () => {
@@ -372,14 +372,14 @@ describe('with accounts', () => {
     await lists('#home', newest(0));
     await lists('.side', [0, 1, ...newest(5)]);
     await vera.accessible();
-    await vera.context.close();
+    await vera.close();
   });
 
   test('on a phone, the hints about the mentions in a reply are in its thread', limit, async t => {
     tokens.wim = await addPerson(cluster, 'wim');
     const { room } = await call('wim', 'POST /api/rooms', { name: 'Covered', private: true });
     const wim = await signIn('wim', cluster.nodes[0]);
-    t.after(() => wim.context.close());
+    t.after(() => wim.close());
     await wim.page.setViewportSize({ width: 390, height: 800 });
     await wim.open(`${cluster.nodes[0].url}/${room}/thread/${await say('wim', room, 'tea?')}`);
     await wim.page.fill('#reply', '@nobodyhere and @per, look');
@@ -391,7 +391,7 @@ describe('with accounts', () => {
   test('a writer learns that a mention cannot reach somebody outside a direct conversation', limit, async t => {
     tokens.xia = await addPerson(cluster, 'xia');
     const { room } = await call('xia', 'POST /api/direct', { with: ['ola'] }), xia = await signIn('xia', cluster.nodes[0]);
-    t.after(() => xia.context.close());
+    t.after(() => xia.close());
     await xia.open(`${cluster.nodes[0].url}/${room}`);
     await xia.say('@ola, ask @per today', '@Ola H, ask @Per B today');
     assert.equal(await xia.page.locator('.offer span').textContent(), '@Per B reached nobody. Only the people in this conversation can read it.');
@@ -404,7 +404,7 @@ describe('in an open cluster', () => {
 
   before(async () => { cluster = await Cluster.start({ nodes: 1, options: ['--chat-rate', '0'] }); }, limit);
   after(async () => {
-    await priya?.context.close();
+    await priya?.close();
     await cluster?.down();
   }, limit);
 

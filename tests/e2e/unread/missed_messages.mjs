@@ -13,7 +13,7 @@ describe('missed messages', () => {
   let rooms = 0;
 
   before(async () => {
-    [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start()]);
+    [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }), Browser.start({ reusesTabs: true })]);
     [one, two] = cluster.nodes;
   }, limit);
   after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
@@ -66,7 +66,7 @@ describe('missed messages', () => {
     await hasTitle(a, 'Rooms');
     await post(room, 'first');
     await shows(a, `.list a:visible[href="/${room}"]`, '1');
-    await a.page.close();
+    await a.close();
   });
 
   test('a person who closed the tab sees on another node what is new, and where to start reading', limit, async () => {
@@ -113,7 +113,7 @@ describe('missed messages', () => {
       await hasTitle(a, `#${there}`);
       await isRead(a);
     }
-    await a.page.close();
+    await a.close();
   });
 
   test('a newcomer has missed nothing', limit, async () => {
@@ -123,7 +123,7 @@ describe('missed messages', () => {
     await a.sees('message 3');
     await hasTitle(a, `#${room}`);
     assert.deepEqual(await newLines(a), []);
-    await a.page.close();
+    await a.close();
   });
 
   test('messages in a room that was empty, or opened in a background tab, are new', limit, async () => {
@@ -153,7 +153,7 @@ describe('missed messages', () => {
     await post(other, 'elsewhere');
     await a.page.locator(`.side a[href="/${other}"]`).waitFor();
     assert.deepEqual(await newLines(a), []);
-    await a.page.close();
+    await a.close();
   });
 
   test('a mention counts in a room that the person never opened', limit, async () => {
@@ -165,7 +165,7 @@ describe('missed messages', () => {
     await hasTitle(a, `(2) 1 for you · #${here}`);
     await a.page.locator(`.side a[href="/${there}"]`).click();
     await hasLine(a, '@Kari'); // the last part of the text
-    await a.page.close();
+    await a.close();
   });
 
   test('a removed message is not unread, on any node and after a restart', limit, async () => {
@@ -199,7 +199,7 @@ describe('missed messages', () => {
     const a = await enter(here, { name: 'Kari Nordmann' });
     await post(there, `${Array.from({ length: 20 }, (_, i) => `@Guest ${i + 1}`).join(', ')} and @Kari Nordmann: welcome!`);
     await hasTitle(a, `(1) 1 for you · #${here}`);
-    await a.page.close();
+    await a.close();
   });
 
   test('messages that arrive while the tab is in the background count, below a "New" line', limit, async () => {
@@ -215,7 +215,7 @@ describe('missed messages', () => {
     await turn(a, false);
     await hasTitle(a, `#${room}`);
     await hasLine(a, 'are you there?');
-    await a.page.close();
+    await a.close();
   });
 
   test('what people write themselves is not new to them, even if it is sent after they left the room', limit, async () => {
@@ -242,7 +242,7 @@ describe('missed messages', () => {
     await post(there, 'one');
     await post(there, 'two');
     await shows(a, '.back', '2');
-    await a.page.close();
+    await a.close();
   });
 
   test('mentions and followed rooms notify, if their reader allowed it, whichever room is open', limit, async () => {
@@ -296,7 +296,7 @@ describe('missed messages', () => {
     await a.page.evaluate(() => window.notices[0].notification.onclick());
     await a.sees('@kari: <b>tea</b>?');
     assert.equal(await a.path(), `/${there}/${number}`);
-    await a.page.close();
+    await a.close();
   });
 
   test('counts and the line stay when the serving node dies', limit, async () => {
@@ -318,7 +318,7 @@ describe('missed messages', () => {
     await a.backSince(since);
     await hasTitle(a, `(1) #${here}`);
     await hasLine(a, 'missed');
-    await a.page.close();
+    await a.close();
     await one.start().ready();
   });
 });

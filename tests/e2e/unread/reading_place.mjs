@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
-import { isAll } from '../../lib/scope.mjs';
+import { isAll, isRelease } from '../../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
@@ -25,7 +25,7 @@ async function fill(room, count, post = (text, i) => one.post(room, text, { send
 
 before(async () => {
   [cluster, chromium, firefox] = await Promise.all([Cluster.start({ nodes: 3, options: ['--chat-rate', '0'] }),
-    Browser.start({ kind: 'chromium' }), isAll ? Browser.start({ kind: 'firefox' }) : null]);
+    Browser.start({ kind: 'chromium', reusesTabs: true }), isAll ? Browser.start({ kind: 'firefox' }) : null]);
   [one, two] = cluster.nodes;
   await fill('lobby', 1);
   old = await fill('old', 400);
@@ -91,7 +91,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
     await shows(tab, next);
     await tab.page.locator('.jump a').dispatchEvent('click');
     await hasUnread(tab, 0);
-    await tab.context.close();
+    await tab.close();
   });
 
   test(`${kind}: Back, Forward and a reload return to the same place`, limit, async () => {
@@ -116,7 +116,7 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
     await tab.page.reload();
     await tab.connected();
     await isAt(tab, second);
-    await tab.context.close();
+    await tab.close();
   });
 }
 
@@ -128,7 +128,7 @@ test('a page load on a phone finds the first of 300 unread with one request, and
   assert.equal(tab.events('around').length, 1);
   assert.ok(requests(tab) <= 2, `${requests(tab)} requests`);
   assert.match(await tab.title, /^\(99\+\)/);
-  for (const colorScheme of ['light', 'dark']) {
+  for (const colorScheme of isRelease ? ['light', 'dark'] : ['light']) {
     await tab.page.emulateMedia({ colorScheme });
     await tab.accessible();
   }
@@ -136,7 +136,7 @@ test('a page load on a phone finds the first of 300 unread with one request, and
   await tab.page.locator('#send').click();
   await hasUnread(tab, 0);
   await shows(tab, numbers[300]);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a mention further down stays unread until it is seen, also after the node has died', limit, async context => {
@@ -159,7 +159,7 @@ test('a mention further down stays unread until it is seen, also after the node 
   await hasReadInSight(tab, numbers);
   assert.equal(await sign(tab, 'later', 'badge'), 0);
   assert.deepEqual((await tab.messages()).slice(3).map(({ id }) => Number(id.slice(2))), numbers.slice(1));
-  await tab.context.close();
+  await tab.close();
 });
 
 test('nothing is read in a window without the focus, or while the log is covered', limit, async () => {
@@ -180,7 +180,7 @@ test('nothing is read in a window without the focus, or while the log is covered
   await hasUnread(tab, 3);
   await cover('flex');
   await hasUnread(tab, 0);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a tab that was hidden goes back to the first message that it has missed', limit, async () => {
@@ -191,12 +191,13 @@ test('a tab that was hidden goes back to the first message that it has missed', 
   }, isHidden);
   await enter(tab, 'hidden');
   await turn(true);
+  await until('the page has reported it', () => tab.named('look').at(-1)[4].away);
   const numbers = await fill('hidden', 40);
   await hasUnread(tab, 40);
   await turn(false);
   await shows(tab, numbers[1]);
   await hasReadInSight(tab, numbers);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a page that was offline for long goes on at the first message that it has missed', limit, async () => {
@@ -207,7 +208,7 @@ test('a page that was offline for long goes on at the first message that it has 
   await tab.page.evaluate(() => window.liveSocket.socket.connect());
   await shows(tab, numbers[1]);
   await hasReadInSight(tab, numbers);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('a page brings its position to a node that lacks it, however much it has missed', limit, async t => {
@@ -241,7 +242,7 @@ test('a patch or a link in a text lands on an old message, from another room and
   await tab.page.getByText('That message is not in this room.').waitFor();
   await shows(tab, old[400]);
   await tab.assertSamePage();
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the number leaves the address when the reader reaches the end', limit, async () => {
@@ -255,7 +256,7 @@ test('the number leaves the address when the reader reaches the end', limit, asy
   await tab.page.reload();
   await tab.connected();
   await shows(tab, old[400]);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('older messages are requested well ahead, but not for a reader at the end', limit, async () => {
@@ -264,7 +265,7 @@ test('older messages are requested well ahead, but not for a reader at the end',
   assert.equal(requests(tab), 0);
   await tab.page.locator('#log').evaluate(log => { log.scrollTop = 2.9 * log.clientHeight - log.scrollHeight; });
   await tab.answer('older', 1);
-  await tab.context.close();
+  await tab.close();
 });
 
 test('the day is a small pill that the button for new messages does not cover', limit, async () => {
@@ -277,7 +278,7 @@ test('the day is a small pill that the button for new messages does not cover', 
   await button.click();
   await shows(tab, numbers[1]);
   await button.waitFor({ state: 'detached' });
-  await tab.context.close();
+  await tab.close();
 });
 
 describe('with accounts', () => {
@@ -304,6 +305,6 @@ describe('with accounts', () => {
     await hasUnread(tab, 86);
     await patch(tab, `/${room}`);
     await shows(tab, numbers[5]);
-    await tab.context.close();
+    await tab.close();
   });
 });
