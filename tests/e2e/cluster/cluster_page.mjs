@@ -6,6 +6,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
 import { transferTo } from '../../lib/members.mjs';
+import { isRelease } from '../../lib/scope.mjs';
 import { askOnce } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
@@ -86,7 +87,7 @@ test('a failover is drawn and timed, also by the node that missed it', limit, as
   });
   for (const [width, height] of [[1280, 1100], [360, 1900]]) {
     await tab.page.setViewportSize({ width, height });
-    for (const colorScheme of ['light', 'dark']) {
+    for (const colorScheme of isRelease || process.env.LIVETEA_PICTURES ? ['light', 'dark'] : [width === 360 ? 'dark' : 'light']) {
       await tab.page.emulateMedia({ colorScheme });
       await tab.accessible(`${width} px, ${colorScheme}`);
       const path = `${process.env.LIVETEA_PICTURES}/failover-${width}-${colorScheme}.png`;

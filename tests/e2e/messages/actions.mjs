@@ -6,7 +6,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { BrowserLink } from '../../lib/browser_link.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { Keys } from '../../lib/keyboard.mjs';
-import { onlyInAll } from '../../lib/scope.mjs';
+import { isRelease, onlyInAll } from '../../lib/scope.mjs';
 import { ask, must } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
@@ -53,7 +53,7 @@ async function openMenu(tab, target) {
 }
 
 async function accessible(tab, what) {
-  for (const colorScheme of ['dark', 'light']) {
+  for (const colorScheme of isRelease ? ['dark', 'light'] : ['light']) {
     await tab.page.emulateMedia({ colorScheme });
     await tab.accessible(`${what}, ${colorScheme}`);
   }

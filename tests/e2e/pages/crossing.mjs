@@ -90,7 +90,7 @@ function readRoom(number) {
   };
 }
 
-async function assertRoom({ name, tab }, wanted) {
+async function assertRoom({ tab }, wanted) {
   await tab.connected(30_000);
   const look = async () => ({
     ...(await tab.page.evaluate(readRoom, announcement)),

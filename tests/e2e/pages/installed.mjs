@@ -9,6 +9,7 @@ import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { png, send, sendFiles } from '../../lib/files.mjs';
 import { request } from '../../lib/http.mjs';
 import { askForPasswords, Proxy } from '../../lib/proxy.mjs';
+import { onlyInRelease } from '../../lib/scope.mjs';
 import { addPerson, enable, password } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, slow, until } from '../../lib/wait.mjs';
@@ -99,7 +100,7 @@ test('without accounts, the chat can be installed under its title', limit, async
 });
 
 for (const kind of slow ? ['nginx', 'haproxy', 'caddy'] : ['nginx']) {
-  test(`${kind}: the manifest and the service worker load behind a password`, { ...limit, skip: !Proxy.isThere(kind) }, async t => {
+  test(`${kind}: the manifest and the service worker load behind a password`, { ...limit, skip: (kind !== 'nginx' && onlyInRelease.skip) || !Proxy.isThere(kind) }, async t => {
     const front = await Proxy.start(kind, cluster.dir, [node], proxyPort, { change: askForPasswords(kind, cluster.dir) });
     let tab;
     try {

@@ -9,6 +9,7 @@ import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
 import { NodeClock } from '../../lib/node_clock.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
+import { onlyInRelease } from '../../lib/scope.mjs';
 import { addPerson, enable, Guest, must, password, tokenOf } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
@@ -140,6 +141,7 @@ describe('a page that has moved', () => {
 
   for (const host of ['the same', 'another']) {
     const target = () => (host === 'another' ? far : near);
+    const scope = { ...limit, skip: limit.skip || (host === 'the same' && onlyInRelease.skip) };
 
     test(`saves its settings at ${host} host, and signs out`, limit, async () => {
       const tab = await move(await visit('/-/settings'), target()),
@@ -154,7 +156,7 @@ describe('a page that has moved', () => {
       assert.equal((await twin.open('/')).path, '/-/sign-in');
     });
 
-    test(`pauses and signs out from the menu at ${host} host`, limit, async () => {
+    test(`pauses and signs out from the menu at ${host} host`, scope, async () => {
       const tab = await visit('/lobby');
       const atOldOrigin = await tab.context.newPage();
       await atOldOrigin.goto(new URL('/robots.txt', tab.page.url()).href);
@@ -178,7 +180,7 @@ describe('a page that has moved', () => {
       for (const page of [atOldOrigin, tab.page]) assert.equal(await hasDraft(page), false);
     });
 
-    test(`saves a picture at ${host} host`, limit, async () => {
+    test(`saves a picture at ${host} host`, scope, async () => {
       const tab = await move(await visit('/-/settings'), target()),
         old = await me();
       const buffer = await tab.page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 40 } });

@@ -7,6 +7,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { BrowserLink } from '../../lib/browser_link.mjs';
 import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { postForm } from '../../lib/http.mjs';
+import { onlyInRelease } from '../../lib/scope.mjs';
 import { addRooms, enable, must, password, tokenOf } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -323,7 +324,7 @@ async function coverText({ context, page }) {
   return textOf(root, false);
 }
 
-for (const kind of ['chromium', 'firefox']) describe(`the offline page in ${kind}`, () => {
+for (const kind of ['chromium', 'firefox']) describe(`the offline page in ${kind}`, kind === 'firefox' ? onlyInRelease : {}, () => {
   before(withAccounts, limit);
   inBrowser(kind);
 

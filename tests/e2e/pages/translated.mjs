@@ -9,17 +9,18 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { overflows } from '../../lib/overflows.mjs';
 import { pageTexts } from '../../lib/page_texts.mjs';
-import { isAll } from '../../lib/scope.mjs';
+import { isAll, isRelease } from '../../lib/scope.mjs';
 import { people } from '../../lib/tea_company.mjs';
 import { Tour } from '../../lib/views.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 /* The cluster page stays English, and the other views that are left out show texts of tools. */
 const pattern = new RegExp(process.env.LIVETEA_VIEWS ?? '^(?!.*cluster$|alerts|webhooks)');
-/* The default run sees all views on the phone, and on the desktop those that differ most there. */
-const onDesktop = isAll
-  ? /^/
-  : /^(open-room|sign-in|home|thread|admin|members|own-menu|partner|later|announcement|as-guest-room|finder|menu|offline)$/;
+/* Each run sees all views on the phone, and on the desktop those that differ most there. */
+const differing = isRelease
+  ? /^(open-room|sign-in|home|thread|admin|members|own-menu|partner|later|announcement|as-guest-room|finder|menu|offline)$/
+  : /^(home|thread|admin|menu)$/;
+const onDesktop = isAll ? /^/ : differing;
 /* The places of messages. Only there may one or two words be a piece of what somebody wrote. */
 const quoting = /\.(body|last|excerpt)$|^#(messages|replies) em$/;
 /* These texts are the same in every language. Each row has a place and a text. */
