@@ -7,7 +7,7 @@ import { Page, View } from '../../lib/phoenix.mjs';
 import { isAll, isRelease } from '../../lib/scope.mjs';
 import { addPerson, enable, must, password } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
-import { becomes, deadline, until } from '../../lib/wait.mjs';
+import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 const phone = { viewport: { width: 390, height: 800 }, hasTouch: true, isMobile: true };
@@ -242,6 +242,35 @@ test('a patch or a link in a text lands on an old message, from another room and
   await tab.page.getByText('That message is not in this room.').waitFor();
   await shows(tab, old[400]);
   await tab.assertSamePage();
+  await tab.close();
+});
+
+test('messages that arrive while a link is pending get their place', limit, async () => {
+  const tab = await chromium.tab({ isNew: true });
+  await tab.open(`${one.url}/old/${old[100]}`);
+  await shows(tab, old[100]);
+  // Follow a link just after the next request for newer messages, and hold the link's frame back.
+  await tab.page.evaluate(path => {
+    const { conn } = window.liveSocket.socket, send = conn.send.bind(conn);
+    conn.send = frame => {
+      if (frame.includes('"live_patch"')) {
+        delete conn.send;
+        window.sendLink = () => send(frame);
+        return;
+      }
+      send(frame);
+      if (frame.includes('"newer"')) window.liveSocket.js().patch(path);
+    };
+  }, `/old/${old[400]}`);
+  await until('the link is pending', async () => {
+    await scroll(tab, 300);
+    return tab.page.evaluate(() => 'sendLink' in window);
+  });
+  await pause(2000); // longer than the page waits for a busy node
+  await tab.page.evaluate(() => window.sendLink());
+  await shows(tab, old[400]);
+  const numbers = (await tab.messages()).map(({ id }) => Number(id.slice(2)));
+  assert.deepEqual(numbers, [...numbers].sort((a, b) => a - b));
   await tab.close();
 });
 
