@@ -158,6 +158,11 @@ test('the open demo and the sample team never touch each other\'s data', limit, 
   await writes(1);
   const open = await lobby();
   assert.equal((await run('up', '--sample', '--nodes', 0)).code, 2);
+  const program = env.DEMO_BIN;
+  env.DEMO_BIN = '/no/program'; // as if the build failed
+  const failed = await run('up', '--sample');
+  env.DEMO_BIN = program;
+  assert.equal(failed.code, 1);
   assert.deepEqual(await lobby(), open);
 
   const first = await demo('up', '--sample', '--nodes', 1);
