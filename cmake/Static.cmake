@@ -19,7 +19,7 @@ foreach(kind LIBRARY INCLUDE PACKAGE)
     set(CMAKE_FIND_ROOT_PATH_MODE_${kind} ONLY)
 endforeach()
 set(ENV{PKG_CONFIG_PATH} "")
-set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
+unset(ENV{PKG_CONFIG_SYSROOT_DIR}) # pkgconf splits it at spaces, and CMake searches the sysroot
 set(ENV{PKG_CONFIG_LIBDIR} ${CMAKE_SYSROOT}/usr/lib/${triplet}/pkgconfig:${CMAKE_SYSROOT}/usr/lib/pkgconfig)
 
 # Debian's cross compilers prefer their own C library, which gets no security updates.
