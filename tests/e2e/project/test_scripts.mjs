@@ -10,8 +10,8 @@ import { top } from '../../lib/cluster.mjs';
 const cmake = `
 cmake_minimum_required(VERSION 3.25)
 project(tiny NONE)
-if(EXISTS \${CMAKE_SOURCE_DIR}/no-raft)
-  message(FATAL_ERROR "needs libraft")
+if(LIVETEA_TESTS AND EXISTS \${CMAKE_SOURCE_DIR}/no-cmocka)
+  message(FATAL_ERROR "needs cmocka")
 endif()
 enable_testing()
 add_custom_target(core_programs ALL COMMAND cat \${CMAKE_SOURCE_DIR}/source)
@@ -92,7 +92,19 @@ test('without root, it names the missing package, and CMake decides', t => {
   fake('bin/dpkg', 'exit 0');
   fake('bin/dpkg-query', '[ "$4" != mold ] && echo installed 0.22.1-1');
   assert.match(sh('scripts/test'), /are missing: mold\..*100% tests passed/s);
-  assert.match(sh('touch no-raft; scripts/test', 69), /needs libraft.*in-debian --test\n$/s);
+  assert.match(sh('touch no-cmocka; scripts/test', 69), /needs cmocka.*in-debian --test\n$/s);
+  sh('scripts/build plain'); // as the demo does
+});
+
+test('scripts/in-debian --test runs the tests on a copy, and fails if they do', t => {
+  const { put, fake, sh } = project(t, 'scripts/in-debian', 'scripts/sources', '.gitignore');
+  put('node_modules/client.js');
+  // This stand-in runs the container's command in a folder of the project.
+  put('bin/podman', '#!/bin/bash\n[ "$1" = info ] || { shift 4; "${@//\\/livetea/build/copy}"; }');
+  fake('scripts/setup', 'test -e node_modules/client.js');
+  assert.equal(passed(sh('scripts/in-debian --test')), 'e2e.search unit.json');
+  assert.equal(sh('ls build'), 'copy\n');
+  sh('touch unit.json; scripts/in-debian --test', 8);
 });
 
 test('the number of jobs follows the cores, the memory and LIVETEA_JOBS', t => {
