@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { differences } from '../../lib/cluster.mjs';
 import { operate, password, startTeam } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -17,13 +18,7 @@ before(async () => {
     (await Promise.all(cluster.nodes.map(node => node.status()))).every(({ members }) => members.filter(({ http }) => http).length === 3));
 }, limit);
 
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, limit);
+after(() => tearDown(browser, cluster), limit);
 
 /* Creates an account, and signs in through the form of `node`. */
 async function enter(node, login) {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const beats = Number(process.env.LIVETEA_BEATS ?? 5);
@@ -13,13 +14,7 @@ let cluster, browser;
 before(async () => {
   [cluster, browser] = await Promise.all([Cluster.start({ nodes: 3 }), Browser.start()]);
 }, { timeout: deadline(60_000) });
-after(async () => {
-  try {
-    await browser?.stop();
-  } finally {
-    await cluster?.down();
-  }
-}, { timeout: deadline(30_000) });
+after(() => tearDown(browser, cluster), { timeout: deadline(30_000) });
 
 test(`two tabs stay for ${beats} heartbeats`, { timeout: (beats + 1) * everyMs + deadline(30_000) }, async context => {
   const [one, two] = cluster.nodes;

@@ -2,14 +2,19 @@
 // and a new page to an old node. Both keep their drafts and can send.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { releases } from '../../../scripts/releases.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 
-for (const release of ['0.4.0', '0.3.0', '0.2.0']) describe(`beside release ${release}`, () => {
+const earlier = ['0.4.0', '0.3.0', '0.2.0'];
+assert.ok(earlier.includes(releases.at(-2)), 'the ordinary run needs one of the two newest releases');
+
+for (const release of earlier) describe(`beside release ${release}`, () => {
   const old = programOf(release);
   const skip = old === null && noOldRelease;
 
@@ -28,13 +33,7 @@ for (const release of ['0.4.0', '0.3.0', '0.2.0']) describe(`beside release ${re
       (await Promise.all(cluster.nodes.map(node => node.status()))).every(({ members }) => members.length === 3 && members.every(({ http }) => http)));
   }, { timeout: deadline(60_000) });
 
-  after(async () => {
-    try {
-      await browser?.stop();
-    } finally {
-      await cluster?.down();
-    }
-  }, limit);
+  after(() => tearDown(browser, cluster), limit);
 
   const history = async room => (await cluster.up[0].events()).filter(event => event.room === room).map(({ text }) => text);
   const visit = async (node, room) => (await browser.visit(node.url, `/${room}`, { name: 'Kari' })).expectsLoss();

@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { releases } from '../../../scripts/releases.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster, differences, run } from '../../lib/cluster.mjs';
 import { NEWEST_FORMAT } from '../../lib/formats.mjs';
@@ -13,6 +14,7 @@ import { transferTo } from '../../lib/members.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, ask, askOnce, enable, must, operate, signIn } from '../../lib/team.mjs';
+import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
@@ -230,11 +232,7 @@ function rollingUpgrade(release, oldFormat) {
   after(async () => {
     isWriting = false;
     await Promise.allSettled([writing]);
-    try {
-      await browser?.stop();
-    } finally {
-      await cluster?.down();
-    }
+    await tearDown(browser, cluster);
   }, limit);
 
   test('this release takes a backup and an export of the old one', limit, async () => {
@@ -379,7 +377,9 @@ function rollingUpgrade(release, oldFormat) {
   });
 }
 
-for (const [release, format] of [['0.3.0', 3], ['0.4.0', 4]]) {
+const formatOf = { '0.3.0': 3, '0.4.0': 4 };
+assert.ok(releases.at(-2) in formatOf, 'the ordinary run needs one of the two newest releases');
+for (const [release, format] of Object.entries(formatOf)) {
   describe(`a rolling upgrade from ${release} under load`, needs(release),
     () => rollingUpgrade(release, format));
 }
