@@ -51,6 +51,7 @@ function project(t, ...scripts) {
     'scripts/test',
     'scripts/build',
     'scripts/jobs',
+    'scripts/forget-moved-builds',
     ...scripts,
   ])
     put(name, fs.readFileSync(path.join(top, name)));
@@ -81,6 +82,12 @@ test('a failed test or build fails the command, with its cause', t => {
   const { sh } = project(t);
   assert.match(sh('touch unit.json; scripts/test', 8), /unit\.json \(Failed\)/);
   assert.match(sh('rm source; scripts/test', 1), /No such file.*build\/plain\/build\.log/s);
+});
+
+test('the tests still run after their folder has moved', t => {
+  const { sh } = project(t);
+  sh('scripts/test; mkdir .moved; mv * .moved');
+  assert.equal(passed(sh('.moved/scripts/test')), 'e2e.search unit.json');
 });
 
 test('without root, it names the missing package, and CMake decides', t => {
