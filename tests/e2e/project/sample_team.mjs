@@ -31,6 +31,9 @@ async function signIn(tab, { url, name }, password) {
 async function bothWrite(question, answer) {
   await kari.say(question);
   await mei.sees(question);
+  await until('Mei need not scroll for it', () =>
+    mei.page.locator('#log').evaluate(log => log.scrollTop === 0),
+  );
   await mei.say(answer);
   await kari.sees(answer);
   for (const tab of [kari, mei]) {
