@@ -8,7 +8,15 @@ import { goOffline } from '../../lib/offline.mjs';
 import { fromRelease } from '../../lib/old_release.mjs';
 import { assertError } from '../../lib/http.mjs';
 import { outputOf } from '../../lib/requests.mjs';
-import { Guest as Browser, addPerson, ask, enable, must, operate, password } from '../../lib/team.mjs';
+import {
+  Guest as Browser,
+  addPerson,
+  ask,
+  enable,
+  must,
+  operate,
+  password,
+} from '../../lib/team.mjs';
 import { until } from '../../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);

@@ -9,7 +9,16 @@ import { download, send, sendFiles, upload } from '../../lib/files.mjs';
 import { assertError } from '../../lib/http.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
-import { Guest, addPerson, ask, enable, must, operate, signIn, startTeam } from '../../lib/team.mjs';
+import {
+  Guest,
+  addPerson,
+  ask,
+  enable,
+  must,
+  operate,
+  signIn,
+  startTeam,
+} from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const fakeTime = fs
