@@ -449,7 +449,8 @@ export class Cluster {
       (await Promise.all(this.up.map(node => node.status()))).every(({ cluster }) => cluster.format === cluster.format_possible));
   }
 
-  /* Waits until all running nodes have the same events. Resolves to the last number. */
+  /* Waits until all running nodes have the same events. Resolves to the last number. This adds
+   * entries to Raft's log, but no event. */
   async level(ms = 15_000) {
     const { last } = await until('all nodes have applied the same events', async () => {
       const said = new Set(await Promise.all(this.up.map(node => node.committedNumber())));

@@ -241,7 +241,7 @@ describe('P12: a damaged node', () => {
     test(`${name}: exit 3`, { timeout: deadline(90_000), ...scope }, async () => {
       putBack();
       await three.start().ready(30_000);
-      await cluster.level();
+      await three.lastNumber(); // level() would add entries that the pristine copy lacks
       three.expectedEnd = true;
       damage();
       // Readers get no answer, or an answer from before the damage.

@@ -330,7 +330,9 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
       node.start();
       // On a busy machine, the run before may have got further.
       const isReached = log => step.test(log) || /has joined again/.test(log);
-      await until(step.source, () => isReached(node.log().slice(from)), 60_000, 1);
+      await until(step.source, () => isReached(node.log().slice(from)), 60_000, 1).catch(error =>
+        assert.fail(`${error.message}\n${node.logTail(60)}`),
+      );
       await end();
       await (await node.cluster.leader()).post('tea', step.source);
     }
