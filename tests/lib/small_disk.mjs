@@ -16,8 +16,9 @@ const formatOptions = { ext4: ['-q', '-F', '-m', '0'], btrfs: ['-q', '-f'] };
 const smallest = { ext4: 8, btrfs: 128 }; // MiB
 
 function run(program, args) {
-  const { status, error, stderr } = spawnSync(program, args, { encoding: 'utf8' });
+  const { status, error, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`);
+  return stdout;
 }
 
 export class SmallDisk {
@@ -109,6 +110,12 @@ export class SmallDisk {
       }
     }
     if (lie) fs.renameSync(`${this.file}.then`, this.file);
+    // Another test's new mount namespace may still have the disk. Mounting the same file would then
+    // give the same file system, which is shut down.
+    if (run('losetup', ['--associated', this.file]) !== '') {
+      run('cp', ['--sparse=always', this.file, `${this.file}.new`]);
+      fs.renameSync(`${this.file}.new`, this.file);
+    }
     run('mount', ['-o', 'loop', this.file, this.path]);
   }
 

@@ -1,6 +1,6 @@
 // A member that has lost its data joins again under a new id, inside its process.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -348,6 +348,9 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
 
   test('resumes after a power loss at each step', { ...limit, skip: noDisk }, async t => {
     const { node, disk } = await beginWithDisk(t);
+    // Other tests copy all mounts at any moment, so always have such a copy.
+    const holder = spawn('unshare', ['--mount', 'cat']);
+    t.after(() => holder.kill());
     await interrupt(node, async () => {
       node.pause();
       execFileSync(powerLoss, [disk.path]);
