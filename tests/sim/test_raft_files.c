@@ -202,9 +202,9 @@ static void a_log_without_its_snapshots_is_refused(void **state)
     shell("cp -r . ../kept; rm raft/snapshot-*");
     assert_int_equal(run_node(1, NULL), 3);
 
-    /* One byte of the newest manifest: raft itself would not notice. */
-    shell("rm -r raft; cp -r ../kept/raft .; for f in $(ls -t raft/snapshot-* | grep -v meta); do "
-          "printf x | dd of=$f bs=1 seek=50 conv=notrunc status=none; done");
+    /* The highest byte of each manifest's time, which is always 0. raft would not notice. */
+    shell("rm -r raft; cp -r ../kept/raft .; for f in $(ls raft/snapshot-* | grep -v meta); do "
+          "printf x | dd of=$f bs=1 seek=55 conv=notrunc status=none; done");
     assert_int_equal(run_node(1, NULL), 3);
 
     shell("rm -r raft; cp -r ../kept/raft .");

@@ -23,14 +23,15 @@ function loseHistory(node) {
   for (const name of fs.readdirSync(history)) fs.rmSync(path.join(history, name));
 }
 
-/* Changes a letter in one of the first events of a stopped node. */
+/* Flips a bit in one of the first events of a stopped node. */
 function damage(node) {
   const file = path.join(node.dataDir, 'history/data.mdb');
   const bytes = fs.readFileSync(file);
   const at = bytes.indexOf('message_sent', Math.floor(bytes.length / 8));
   assert.ok(at > 0);
   const fd = fs.openSync(file, 'r+');
-  fs.writeSync(fd, 'M', at + 'message_sent'.length + 80);
+  const place = at + 'message_sent'.length + 80;
+  fs.writeSync(fd, Buffer.of(bytes[place] ^ 1), 0, 1, place);
   fs.closeSync(fd);
 }
 
