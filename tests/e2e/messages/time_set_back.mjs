@@ -19,6 +19,7 @@ const DAY_MS = 86_400_000,
   DAY_MINUTES = 1440,
   SWEEP_MS = 1500;
 const IN_1970 = 2 - Math.floor(Date.now() / DAY_MS);
+const IN_2025 = Math.round((Date.UTC(2025, 10) - Date.now()) / DAY_MS); // before the first release
 const clock = new NodeClock();
 
 /** A cluster on that clock, and a person who writes in its lobby. */
@@ -243,7 +244,7 @@ test('a dead battery sets nothing back, and revives no session', limit, async t 
   const chat = await Chat.open(t);
   await chat.restartAt(31);
   const last = await chat.say('tea later');
-  for (const days of [IN_1970, -400]) {
+  for (const days of [IN_1970, IN_2025]) {
     await chat.restartAt(days);
     assert.equal(await chat.say('tea behind'), last);
     assertError(await ask(chat.node, 'GET /api/me', chat.session), 401);
