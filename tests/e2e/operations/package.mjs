@@ -192,7 +192,7 @@ describe('the Debian package', () => {
     writeLock();
     const { code, out } = await setup();
     assert.equal(code, 0, out);
-    assert.deepEqual(asked, names.map(name => `/npm/${name}/-/${path.basename(name)}-${entry(name).version}.tgz`));
+    assert.deepEqual(asked.sort(), names.map(name => `/npm/${name}/-/${path.basename(name)}-${entry(name).version}.tgz`).sort());
     for (const part of names.flatMap(needed)) run('diff', ['-r', path.join(top, 'node_modules', part), path.join(source, 'node_modules', part)]);
     for (const name of Object.keys(parts)) assert.deepEqual(fs.readdirSync(path.join(source, 'node_modules', name)).sort(), parts[name].map(part => part.split('/')[0]));
 
