@@ -11,7 +11,7 @@ import { outputOf } from '../../lib/requests.mjs';
 import { isAll } from '../../lib/scope.mjs';
 import { assertCopies, assertNotServed, assertServed, assertStored, shapes, writeShapes } from '../../lib/shapes.mjs';
 import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
 const env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
@@ -73,7 +73,7 @@ test('every way to delete erases every shape of message, and spares all others',
     ...ways.map(({ room }) => `/api/rooms/${room}/messages?limit=500`)].map(async url => (await ask(node, `GET ${url}`, boss)).text)),
   ...await Promise.all(ways.map(async ({ room }) => (await page.open(`/${room}`)).html))].map(text => /doomed-/.test(text));
   await each(gone, message => assertServed(node, boss, message));
-  assert.deepEqual(await lists(), Array(3 + 2 * ways.length).fill(true));
+  await becomes(lists, Array(3 + 2 * ways.length).fill(true));
   await soon('the disk has them', async () => assertStored(node, [...gone, { parts: ['doomed-face-bytes'] }]));
 
   for (const way of ways) await way.act(way);

@@ -11,6 +11,7 @@ import { Site } from '../../lib/import_site.mjs';
 import { deflated, message, reaction, writeEntries } from '../../lib/slack_export.mjs';
 import { story } from '../../lib/story.mjs';
 import { Guest, addPerson, must, operate, signIn } from '../../lib/team.mjs';
+import { becomes } from '../../lib/wait.mjs';
 
 const test = story('a company is exported and imported again', { timeout: 300_000 });
 const PEOPLE = 60;
@@ -74,7 +75,10 @@ async function readFile(login, file) {
 async function readRoom(login, listed, names) {
   const where = `GET /api/rooms/${encodeURIComponent(listed.room)}`;
   const { messages: all, description } = await as(login, `${where}/messages?limit=500`);
-  assert.equal(all.length, listed.messages);
+  // The list's counts may be a second old.
+  const count = async () =>
+    (await as(login, 'GET /api/rooms')).rooms.find(one => one.room === listed.room).messages;
+  await becomes(count, all.length);
   const kept = all.filter(one => !one.removed || one.replies > 0);
   const placeOf = number => kept.findIndex(one => one.number === number);
   const messages = [];
