@@ -56,7 +56,7 @@ paths:
       description: |
         With accounts, all rooms that the caller may read, including empty ones, in pages of 1,000.
         A room that gets a message between two requests moves to the first page.
-        The order, `messages`, `last` and `here` may be a second old.
+        The order, `messages` and `last` may be a second old.
       parameters: [{name: after, in: query, description: '`next` of the last answer. Needs accounts', schema: {type: string}}]
       responses:
         '200':
