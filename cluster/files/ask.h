@@ -11,6 +11,7 @@ struct ask {
     /* ---- the result ---- */
     bool is_done;
     int status; /* 0, ERR_NOT_FOUND if no member has it, or ERR_NO_LEADER if one did not say */
+    bool needs_absent; /* ERR_NO_LEADER, although all members that are up have answered */
     struct file_piece piece;
 
     /* ---- private to pieces.c ---- */

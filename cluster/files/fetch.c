@@ -121,6 +121,8 @@ bool fetch_step(struct files *files, struct fetched *result)
         *result = (struct fetched){.status = advance(files, fetch)};
         result->file = fetch->file;
         if (result->status != RUNNING) {
+            result->needs_absent =
+                result->status == ERR_NO_LEADER && fetch->asks[fetch->have % WINDOW].needs_absent;
             end(files, fetch);
             return true;
         }

@@ -84,7 +84,7 @@ static void tell_status(struct files *files)
     repair_status(files, &status);
     if (status.lacks_from == told->lacks_from && status.newest == told->newest &&
         status.bytes == told->bytes && status.lost == told->lost && status.mended == told->mended &&
-        status.is_full == told->is_full)
+        status.is_full == told->is_full && status.awaits_from == told->awaits_from)
         return;
     files->told = status;
     files->options.on_status(files->options.owner, &status);

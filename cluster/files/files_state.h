@@ -119,7 +119,8 @@ int pieces_on_piece(struct files *files, const struct rpc_frame *frame);
 
 struct fetched {
     struct file_ref file;
-    int status; /* 0, ERR_FULL, ERR_IO, or that of an ask */
+    int status;        /* 0, ERR_FULL, ERR_IO, or that of an ask */
+    bool needs_absent; /* as in struct ask */
 };
 
 /* Gets an upload up to file->size, or gets and keeps a sent file. Returns false if it cannot begin

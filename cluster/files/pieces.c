@@ -45,21 +45,25 @@ static bool has_tried(const struct ask *ask, uint64_t id)
     return ask->tried_count == MEMBERS_MAX;
 }
 
-/* Returns the member to ask next, or NULL. Then it sets is_unsure if one is out of reach. */
+/* Returns the member to ask next, or NULL. Then it notes whom it could not ask. */
 static const struct files_member *choose(const struct files *files, struct ask *ask)
 {
     const struct files_member *chosen = NULL;
-    bool is_unsure = files->view.members_count == 0;
+    bool is_unsure = files->view.members_count == 0, has_absent = false;
     for (size_t i = 0; i < files->view.members_count; i++) {
         const struct files_member *member = &files->view.members[i];
         if (member->id == files->view.id || has_tried(ask, member->id)) continue;
-        if (!files_reach(files, member))
+        if (!member->is_up)
+            has_absent = true;
+        else if (!files_reach(files, member))
             is_unsure = true;
         else if (chosen == NULL || member->id == ask->first)
             chosen = member;
     }
-    if (chosen == NULL && is_unsure) ask->is_unsure = true;
-    return chosen;
+    if (chosen != NULL) return chosen;
+    ask->needs_absent = has_absent && ask->tried_count > 0 && !is_unsure && !ask->is_unsure;
+    ask->is_unsure |= is_unsure || has_absent;
+    return NULL;
 }
 
 static size_t count_asks(const struct files *files, uint64_t peer)

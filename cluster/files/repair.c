@@ -27,7 +27,8 @@ enum {
 struct trouble {
     struct file_walk at;
     bool is_lost;
-    bool is_damaged; /* the file is here, but its piece at `offset` is damaged */
+    bool needs_absent; /* as in struct ask */
+    bool is_damaged;   /* the file is here, but its piece at `offset` is damaged */
     uint64_t offset;
 };
 
@@ -161,7 +162,9 @@ static void settle(struct files *files, int status)
 
 void repair_hear(struct files *files, const struct fetched *result)
 {
-    if (!files->repair.is_fetching || !file_ref_equal(&files->repair.wanted, &result->file)) return;
+    struct repair *repair = &files->repair;
+    if (!repair->is_fetching || !file_ref_equal(&repair->wanted, &result->file)) return;
+    if (repair->is_retrying) repair->troubles[repair->tried].needs_absent = result->needs_absent;
     settle(files, result->status);
     files_wake(files);
 }
@@ -237,6 +240,8 @@ void repair_hurry(struct files *files)
     uint64_t soon_ms = clock_ms() + RETRY_MIN_MS;
     repair->is_hurried = true;
     if (repair->retry_ms > soon_ms) repair->retry_ms = soon_ms;
+    for (size_t i = 0; i < repair->troubles_count; i++)
+        repair->troubles[i].needs_absent = false;
 }
 
 void repair_step(struct files *files, uint64_t now_ms)
@@ -268,14 +273,17 @@ void repair_step(struct files *files, uint64_t now_ms)
 void repair_status(const struct files *files, struct files_status *status)
 {
     const struct repair *repair = &files->repair;
-    status->lacks_from = repair->walk.number == 0 ? 1 : repair->walk.number;
+    status->lacks_from = status->awaits_from = repair->walk.number == 0 ? 1 : repair->walk.number;
     status->newest = repair->newest;
     for (size_t i = 0; i < repair->troubles_count; i++) {
         const struct trouble *trouble = &repair->troubles[i];
         if (!is_trouble(repair, i)) continue;
         status->lost += trouble->is_lost;
-        if (!trouble->is_lost && trouble->at.number < status->lacks_from)
-            status->lacks_from = trouble->at.number;
+        if (trouble->is_lost) continue;
+        uint64_t number = trouble->at.number;
+        if (number < status->lacks_from) status->lacks_from = number;
+        if (number < status->awaits_from && !trouble->needs_absent && !trouble->is_damaged)
+            status->awaits_from = number;
     }
 }
 

@@ -21,10 +21,11 @@ struct files_view { /* compared with memcmp, so its padding is zeros */
 };
 
 struct files_status {
-    uint64_t lacks_from; /* the first event whose files it may lack, not counting lost ones */
-    uint64_t newest;     /* the last event with files that it has seen; 0 = none */
-    uint64_t bytes;      /* on its disk */
-    uint64_t lost;       /* files that no member has */
-    uint64_t mended;     /* damaged pieces that it has fetched again since it started */
-    bool is_full;        /* it takes no more files */
+    uint64_t lacks_from;  /* the first event whose files it may lack, not counting lost ones */
+    uint64_t awaits_from; /* the same, but only for files that a member that is up may have */
+    uint64_t newest;      /* the last event with files that it has seen; 0 = none */
+    uint64_t bytes;       /* on its disk */
+    uint64_t lost;        /* files that no member has */
+    uint64_t mended;      /* damaged pieces that it has fetched again since it started */
+    bool is_full;         /* it takes no more files */
 };

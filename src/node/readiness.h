@@ -1,4 +1,5 @@
-/* Should load balancers send people to this node? The checks of /readyz. Pure. */
+/* Should load balancers send people to this node, and may the next node be replaced? The checks of
+ * /readyz. Pure. */
 #pragma once
 #include "node/report.h"
 

@@ -482,6 +482,47 @@ static void a_lost_file_is_reported_and_blocks_nothing(void **state)
     check_disks();
 }
 
+static bool refills(unsigned place)
+{
+    return node_is_refilling(at(place)->node);
+}
+
+static void only_files_from_before_its_start_make_a_node_refill(void **state)
+{
+    leave_room(2, false);
+    const struct known_file *file = send_file(0, SMALL);
+    WAIT_FOR(nodes_status(0).members[2].lacks_files);
+    assert_false(refills(2));
+    computer_kill(at(2), false);
+    nodes_start(2);
+    simulation_run(&cluster, 10 * 1000);
+    assert_true(nodes_status(0).members[2].is_refilling);
+    leave_room(2, true);
+    WAIT_FOR(!refills(2));
+    assert_true(known_file_is_durable(file, at(2)));
+}
+
+/* While a member is away, nobody can know whether the file is lost. */
+static void a_refill_waits_for_no_absent_member(void **state)
+{
+    const struct known_file *first = send_to_all(SMALL), *second = send_to_all(LARGE);
+    computer_kill(at(1), false);
+    computer_kill(at(2), false);
+    delete_copy(0, first);
+    delete_copy(2, first);
+    delete_copy(2, second);
+    nodes_start(2);
+    WAIT_FOR(refills(2));
+    WAIT_FOR(!refills(2));
+    assert_true(known_file_is_durable(second, at(2)));
+    for (unsigned i = 0; i < 200; i++) {
+        simulation_run(&cluster, 100);
+        assert_false(refills(2));
+    }
+    nodes_start(1);
+    WAIT_FOR(known_file_is_durable(first, at(2)));
+}
+
 /* ---- full disks ---- */
 
 static void one_full_disk_stops_no_file(void **state)
@@ -619,6 +660,8 @@ int main(void)
         TEST(a_refill_goes_on_soon_after_a_full_disk),
         TEST(voters_change_only_if_a_majority_has_the_files),
         TEST(a_lost_file_is_reported_and_blocks_nothing),
+        TEST(only_files_from_before_its_start_make_a_node_refill),
+        TEST(a_refill_waits_for_no_absent_member),
         TEST(one_full_disk_stops_no_file),
         TEST(two_full_disks_stop_files_but_no_text),
         TEST(a_removed_file_goes_also_from_a_node_that_was_away),

@@ -366,6 +366,39 @@ static void a_node_is_ready_when_every_check_holds(void **state)
     assert_false(readiness_write(NULL, NULL, true));
 }
 
+/* A letter for each member, this node first: v has all files, r refills, e was emptied and refills,
+ * f has a full disk, a is away, s is heard only by the others. */
+static void a_node_that_refills_is_ready_only_if_no_other_can_serve(void **state)
+{
+    static const struct {
+        const char *members;
+        uint64_t uptime_ms;
+        bool is_ready;
+    } cases[] = {{"vee", 0, true},      {"evv", 60000, false}, {"rvv", 60000, false},
+                 {"eev", 60000, false}, {"err", 60000, false}, {"ees", 60000, false},
+                 {"eee", 0, true},      {"eef", 0, true},      {"eea", 0, true},
+                 {"ree", 0, true},      {"rrr", 0, false},     {"rrr", 60000, true},
+                 {"r", 0, true}};
+    struct report *report = &((struct fixture *)*state)->report;
+    snprintf(report->cluster.leader, sizeof report->cluster.leader, "tea-1");
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        report->uptime_ms = cases[i].uptime_ms;
+        report->cluster.members_count = strlen(cases[i].members);
+        for (size_t k = 0; k < report->cluster.members_count; k++) {
+            char letter = cases[i].members[k];
+            report->cluster.members[k] = (struct member_status){
+                .is_self = k == 0,
+                .state = letter == 'a' || letter == 's' ? MEMBER_AWAY : MEMBER_FOLLOWER,
+                .is_silent = letter == 's',
+                .is_disk_full = letter == 'f',
+                .is_refilling = letter == 'r' || letter == 'e',
+                .healings.of[HEALING_EMPTY].step = letter == 'e' ? HEALING_REPAIRS : HEALING_NONE};
+        }
+        if (readiness_write(NULL, report, true) != cases[i].is_ready)
+            fail_msg("case %zu: %s", i, cases[i].members);
+    }
+}
+
 static const char *ready_lines(struct fixture *fixture)
 {
     buf_reset(&fixture->out);
@@ -498,6 +531,7 @@ int main(void)
         TEST(a_member_that_is_away_keeps_its_last_figures),
         TEST(events_are_sorted_by_time),
         TEST(a_node_is_ready_when_every_check_holds),
+        TEST(a_node_that_refills_is_ready_only_if_no_other_can_serve),
         TEST(a_node_with_a_gap_reports_its_progress),
         TEST(without_a_gap_there_is_no_backfill),
         TEST(a_full_disk_is_a_check_of_its_own),

@@ -13,7 +13,7 @@
 static struct cluster_status cluster;
 
 /* A letter for each member: v voter, s stand-by, a away, f disk full, c catching up, h stands
- * still, o has another history, k is a copy that does not vote, l lacks files. After them the links
+ * still, o has another history, k is a copy that does not vote, l lacks files, e was emptied. After them the links
  * that miss one direction: " 1>3" when messages of tea-1 do not come to tea-3. */
 static void situation(const char *line)
 {
@@ -30,6 +30,10 @@ static void situation(const char *line)
         member->has_other_history = line[i] == 'o';
         member->is_copy = line[i] == 'k';
         member->lacks_files = line[i] == 'l';
+        if (line[i] == 'e') {
+            member->healings.of[HEALING_EMPTY].step = HEALING_REPAIRS;
+            strcpy(cluster.leader, "tea-1");
+        }
         cluster.voters += member->is_voter;
         cluster.voters_up += member->is_voter && member->state != MEMBER_AWAY;
     }
@@ -63,6 +67,9 @@ static void any_number_of_nodes_may_fail_that_really_may(void **state)
         {"vll", true, 0, "tea-2 is fetching files. tea-3 is fetching files."},
         {"vvlll", true, 1,
          "tea-3 is fetching files. tea-4 is fetching files. There is 1 more problem."},
+        {"eee", true, 0,
+         "tea-1 lost its data, and is being repaired. tea-2 lost its data, and is being repaired. "
+         "There is 1 more problem."},
         /* another history */
         {"vvo", true, 0,
          "tea-3 has another history: remove it, and add it again with an empty directory."},

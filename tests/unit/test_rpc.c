@@ -829,11 +829,13 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_string_equal(there->last.healings.of[HEALING_OLD].detail, "tea-3");
     assert_true(there->last.is_voter);
     /* The lengths in earlier releases. */
-    size_t by_0_4 = buf.len - 4 - 8 - 1 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")),
+    size_t by_0_5 = buf.len - 1,
+           by_0_4 = by_0_5 - 4 - 8 - 1 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")),
            by_0_3 = by_0_4 - 76, by_0_2 = by_0_3 - 81;
     for (size_t len = buf.len - 1; len > 0; len--) {
-        assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
-                         len == by_0_2 || len == by_0_3 || len == by_0_4 ? 0 : ERR_FORMAT);
+        assert_int_equal(
+            heartbeat_decode(there, slice_make(buf.at, len), 4000000),
+            len == by_0_2 || len == by_0_3 || len == by_0_4 || len == by_0_5 ? 0 : ERR_FORMAT);
     }
     assert_int_equal(there->last.last_backup_at_ms, 0);
     assert_true(there->last.commit_index == 8 && there->last.contact_ms == SPAN_UNKNOWN);
