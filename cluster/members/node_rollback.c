@@ -85,6 +85,11 @@ static bool waits_for_absent(const struct node *node)
     return node->rollback.is_copied || waits_after_boot(node) || waits_after_move(node);
 }
 
+bool node_may_be_old(const struct node *node)
+{
+    return node_is_old(node) || waits_for_absent(node);
+}
+
 static bool is_only_voter(const struct node *node)
 {
     const struct raft_configuration *list = &node->raft.configuration;

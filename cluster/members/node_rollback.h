@@ -4,7 +4,7 @@
  *   boot  Its disk may be an old image. It waits for absent voters only for cluster.boot_wait.
  *   move  cluster.advertise has changed, so it may be a clone. It exits if it is one, or is old.
  *   copy  MEMBERS shows that the directory was copied (peer_progress.h).
- *   old   Another node remembers that this one had more. It serves no reads.
+ *   old   Another node remembers that this one had more.
  *
  * It then takes three steps:
  *
@@ -47,6 +47,8 @@ void node_rollback_answered(struct node *node, const char *where,
 
 bool node_is_in_doubt(const struct node *node);
 bool node_is_old(const struct node *node);
+/* Then it serves no reads, because it may have removed texts and revoked tokens. */
+bool node_may_be_old(const struct node *node);
 /* Must this node still ask that one for its list of members? A newer log may have other voters. */
 bool node_needs_list(const struct node *node, const struct neighbour *other);
 /* The guard's is_held and may_receive. */

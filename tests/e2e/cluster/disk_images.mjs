@@ -144,6 +144,30 @@ test('an old directory serves no reads until it has caught up', limit, async t =
   await old.post('tea', 'with its vote');
 });
 
+for (const kind of ['an image', 'a copied directory']) {
+  test(`${kind} that starts alone serves no reads while it waits`, limit, async t => {
+    const cluster = await start(t, { options: ['--cluster-boot-wait', 'forever'] });
+    const [old] = cluster.nodes;
+    const read = async () => (await request(`${old.url}/api/rooms/tea/messages`)).status;
+    await old.post('tea', 'perhaps removed since');
+    await takeImage(old);
+    await Promise.all(cluster.nodes.map(node => node.kill()));
+    if (kind === 'an image') {
+      bootImage(old);
+    } else {
+      fs.rmSync(old.dataDir, { recursive: true });
+      fs.cpSync(`${old.dataDir}.image`, old.dataDir, { recursive: true });
+      old.start();
+    }
+    await until('it waits', () => /step=waiting/.test(old.log()));
+    assert.equal(await read(), 503);
+    if (kind !== 'an image') return;
+    await old.kill();
+    old.start(['--cluster-boot-wait', '1s']);
+    await until('the wait is over', async () => (await read()) === 200);
+  });
+}
+
 if (isAll) {
   test('beside 0.4.0, an upgrade does not wait, and an image catches up', limit, async t => {
     const release = programOf('0.4.0');
