@@ -246,6 +246,9 @@ static void on_tick(uv_timer_t *timer)
     if (now_ms - node->ticked_ms > PAUSE_MS) node->trust_ms = now_ms + HEARTBEAT_AWAY_MS;
     node->ticked_ms = now_ms;
     if (node->phase == NODE_CLOSING) return;
+    struct errmsg errmsg;
+    if (data_dir_check_same(node->options.dir, &errmsg) != 0)
+        node_fatal(node, 1, "%s", errmsg.text);
     if (!node->is_silent) node_rejoin_tick(node, now_ms);
     if (node->is_silent) {
         if (node->phase == NODE_HANDING_OVER) close_raft(node);

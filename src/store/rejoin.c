@@ -92,6 +92,7 @@ int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct
     struct rejoin *rejoin = &dir->rejoin;
     char quoted[1024];
     if (rejoin->step == REJOIN_ASKS || rejoin->step == REJOIN_ADMITTED) return 0;
+    if (data_dir_check_same(dir, errmsg) != 0) return ERR_IO;
     log_error("this node joins again", "reason=%s",
               log_quote(quoted, sizeof quoted, slice_from(reason)));
     rejoin->step = REJOIN_ASKS;
