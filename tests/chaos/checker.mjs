@@ -15,7 +15,7 @@
 //   {t, op: 'level', sub, epoch}                the page no longer says that its node catches up
 //   {t, op: 'view', sub, epoch, number, id}     one more message
 //   {t, op: 'unmount', sub, epoch}              its connection is lost
-//   {t, op: 'nemesis', f, type: 'start'|'stop', n: [...], majority}
+//   {t, op: 'nemesis', f, type: 'start'|'stop', n: [...], majority, limitMs}
 //        a fault. majority: writes must continue
 //   {t, op: 'healed'}                           all faults are over
 //   {t, op: 'final', n, log: [[number, id, room, change]...] | null, states}
@@ -270,6 +270,21 @@ function checkTimes(history, commands, limit, fail) {
   return { recoveries, silence };
 }
 
+/* During a fault with `limitMs`, every command must be accepted within that time. Uploads take as
+ * long as their bytes need. */
+function checkLimits(history, commands, fail) {
+  const faults = history.filter(({ op, limitMs }) => op === 'nemesis' && limitMs);
+  faults.forEach(({ f, type, t: start, limitMs }, i) => {
+    if (type !== 'start') return;
+    const end = faults[i + 1]?.t ?? Infinity;
+    for (const { id, sub, t, ackedAt = Infinity, isRefused } of commands) {
+      if (t < start || t > end || isRefused || sub.startsWith('f')) continue;
+      const ms = ackedAt - t;
+      if (ms > limitMs) fail('NO_RECOVERY', `${f}: ${id} took ${Math.round(ms)} ms`);
+    }
+  });
+}
+
 /* Returns {errors: [{name, text}], counts: {NAME: n}, stats}. Without `isTimed`, for busy machines,
  * late answers are allowed, but missing ones are not. */
 export function check(history, { isTimed = true } = {}) {
@@ -295,6 +310,7 @@ export function check(history, { isTimed = true } = {}) {
   const all = [...commands.values()];
   const limit = isTimed ? RECOVERY_MAX_MS : Number.MAX_VALUE;
   const { recoveries, silence } = checkTimes(history, all, limit, fail);
+  if (isTimed) checkLimits(history, all, fail);
 
   const acked = all.filter(command => command.isAcked);
   const refused = all.filter(command => command.isRefused);

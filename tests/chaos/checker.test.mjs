@@ -183,6 +183,11 @@ test('a missing answer is an error', () => assert.deepEqual(namesOf(r => { r[13]
 test('a fault after which no message is accepted is an error', () => assert.deepEqual(namesOf(r => {
   r.find(record => record.op === 'nemesis').t -= 20_000;
 }), ['NO_RECOVERY']));
+test('a fault with a limit allows no slower command', () => {
+  const withLimit = limitMs => namesOf(r => { r[11].limitMs = r[15].limitMs = limitMs; });
+  assert.deepEqual(withLimit(5000), []);
+  assert.deepEqual(withLimit(1), ['NO_RECOVERY']);
+});
 test('on a busy machine late answers are allowed, but not missing ones', () => {
   const change = isNever => {
     const { records } = good();

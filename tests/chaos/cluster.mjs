@@ -234,8 +234,8 @@ export class ChaosCluster extends Cluster {
     cluster.dir = fs.mkdtempSync(path.join(process.env.LIVETEA_TEST_DIR ?? os.tmpdir(), 'livetea-chaos-'));
     cluster.secretFile = path.join(cluster.dir, 'secret');
     fs.writeFileSync(cluster.secretFile, run(program, 'gen-secret'), { mode: 0o600 });
-    cluster.electionTimeout = slow ? '1000ms' : '300ms';
-    cluster.heartbeat = slow ? '100ms' : '30ms';
+    cluster.electionTimeout = slow ? '1000ms' : '400ms';
+    cluster.heartbeat = slow ? '100ms' : '40ms';
     cluster.nodes = [];
     for (let number = 1; number <= nodes + 1; number++) { // and a spare one
       const [http, peer] = isApart ? [4000, 7000] : await freePorts(2);

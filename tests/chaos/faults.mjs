@@ -149,6 +149,9 @@ export const faults = {
   }, { count: 1, nodes: 5 }),
   alone: cutLinks(({ cluster }) => cluster.nodes.forEach(node => isolate(cluster, [node])), { count: 'all' }),
   loss: cutLinks(({ cluster }) => cluster.nodes.forEach(node => node.lose(0.3)), { count: 1, isWide: true }),
+  // Only on request. It lasts much longer than its limit, so that its end cannot hide a slow message.
+  light_loss: cutLinks(({ cluster }) => cluster.nodes.forEach(node => node.lose(0.1)),
+    { count: 1, isWide: true, isLong: true, holdMs: 30_000, limitMs: 5000 }),
   slow_link: cutLinks(({ nodes: [node] }) => node.slowDown('256kbit'), { count: 1 }),
   clock_second: { count: 1, ...clock(1) },
   clock_hour: { count: 1, ...clock(3600) },
@@ -272,7 +275,7 @@ faults.lying_disks = { needs: 'disks', count: 'all', async act({ cluster, starte
   await cluster.losePower(cluster.nodes, { lie: true });
   for (const node of cluster.nodes) node.start();
 } };
-export const usual = Object.keys(faults).filter(name => name !== 'lying_disks');
+export const usual = Object.keys(faults).filter(name => !['lying_disks', 'light_loss'].includes(name));
 
 /* Returns the faults of the list that are possible here, and a sentence for each other one. */
 export function possible(cluster, names) {
@@ -295,10 +298,11 @@ export async function strike(cluster, name, { random, history, say, holdMs: [hol
   const hitsLeader = fault.isLeaders || random() < 0.6;
   const order = [...cluster.nodes].map(node => [node === leader ? (hitsLeader ? -1 : 2) : random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
   const nodes = order.slice(0, count);
-  const hold = holdMin + random() * (holdMax - holdMin);
+  const hold = fault.holdMs ?? holdMin + random() * (holdMax - holdMin);
   const isWide = fault.isWide || count >= majority;
   const touched = fault.isHarmless ? [] : isWide ? [...cluster.nodes] : nodes;
-  const record = { op: 'nemesis', f: name, n: nodes.map(node => node.number), leader: nodes.includes(leader), majority: count < majority };
+  const record = { op: 'nemesis', f: name, n: nodes.map(node => node.number), leader: nodes.includes(leader), majority: count < majority,
+    limitMs: fault.limitMs };
   const words = [];
   for (const node of touched) node.trouble(1);
   try {

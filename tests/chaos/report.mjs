@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { buckets, errorNames } from './checker.mjs';
 import { faults } from './faults.mjs';
 
-/* P10, on a LAN with an election timeout of 300 ms: the time from the leader's end to the next
+/* P10, on a LAN with the default election timeout: the time from the leader's end to the next
  * acknowledgement. */
 const p10 = { medianMs: 800, worstMs: 1200, clientMs: 5000 };
 /* The kinds of clients, by the first letter of their `sub`. */

@@ -117,6 +117,21 @@ static void a_candidate_waits_for_its_write_but_not_for_a_timeout(void **state)
     assert_in_range(wait_for_successor(), 0, 2 * FAST_MS);
 }
 
+static void a_failover_takes_about_six_flushes(void **state)
+{
+    enum { FLUSH_MS = ELECTION_MS / 10 };
+    begin(3);
+    for (unsigned place = 0; place < 3; place++) {
+        at(place)->disk.latency_ms = FLUSH_MS;
+        at(place)->disk.vote_ms = FLUSH_MS;
+    }
+    computer_kill(at(old), false);
+    uint64_t since_ms = cluster.schedule.now_ms;
+    wait_for_successor();
+    nodes_write_many(one, 1, "after the failover");
+    assert_in_range(cluster.schedule.now_ms - since_ms, 5 * FLUSH_MS, 7 * FLUSH_MS);
+}
+
 /* ---- a leader that may be alive ---- */
 
 static void silence_gets_the_whole_timeout(void **state)
@@ -267,6 +282,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_killed_leader_is_replaced_at_once),
         TEST(on_slow_links_one_term_is_enough),
+        TEST(a_failover_takes_about_six_flushes),
         TEST(the_longer_log_outranks_the_lower_id),
         TEST(a_node_with_a_full_disk_outranks_nobody),
         TEST(a_candidate_waits_for_its_write_but_not_for_a_timeout),
