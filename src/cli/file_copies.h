@@ -4,8 +4,8 @@
  * The first file creates and locks the folder. A file that is there already is not read. Functions
  * return 0, or an exit code after they have reported the error. One thread.
  *
- * A backup "in place" copies only the files that a node's folder lacks. The empty file
- * FILE.in-place marks it, so that pruning keeps no other copies for it.
+ * A backup "in place" copies only the files that a node's folder lacks. Pruning keeps no other
+ * copies for a backup with that mark.
  */
 #pragma once
 #include "chat/event.h"

@@ -42,13 +42,17 @@ static bool is_spare(const struct file_copies *copies, const char *name)
 
 /* ---- other backups ---- */
 
-#define MARK_FORMAT "%s.in-place"
+#define MARK_FORMAT "%s" BACKUP_MARK_ENDING
 
 void file_copies_mark(const struct file_copies *copies, const char *path)
 {
-    char mark[PATH_MAX];
+    char mark[PATH_MAX], dir[PATH_MAX];
     snprintf(mark, sizeof mark, MARK_FORMAT, path);
-    (void)(copies->node.dir[0] == '\0' ? unlink(mark) : file_replace(mark, slice_of("")));
+    /* Without a node's folder, this backup has copied all its files. */
+    if (copies->node.dir[0] == '\0' || realpath(copies->node.dir, dir) == NULL)
+        (void)unlink(mark);
+    else if (file_replace(mark, slice_from(dir)) != 0)
+        admin_report(copies->admin, 0, "%s: %s. A restore may need --files", mark, strerror(errno));
 }
 
 /* Stops at the first damage, because such a backup cannot be restored. */
@@ -93,6 +97,8 @@ static int on_backup(void *owner, const char *name)
 {
     struct file_copies *copies = owner;
     char path[PATH_MAX];
+    const char *ending = strrchr(name, '.');
+    if (ending != NULL && strcmp(ending, BACKUP_MARK_ENDING) == 0) return 0;
     snprintf(path, sizeof path, "%s/%s", copies->keep_for, name);
     return keep_files_of(copies, path);
 }

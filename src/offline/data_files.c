@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -54,13 +55,19 @@ static void find_own(struct data_files *files, const char *named)
     mem_free(config);
 }
 
+/* Returns the length of the path's folder, with its slash. */
+static int folder_len(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash == NULL ? 0 : (int)(slash - path + 1);
+}
+
 /* The nightly backups share the folder `files` beside them. */
 static void find_backup(struct data_files *files, const char *file)
 {
     char shared[sizeof files->from];
-    const char *slash = strrchr(file, '/');
     snprintf(files->from, sizeof files->from, "%s.files", file);
-    snprintf(shared, sizeof shared, "%.*sfiles", slash == NULL ? 0 : (int)(slash - file + 1), file);
+    snprintf(shared, sizeof shared, "%.*sfiles", folder_len(file), file);
     if (access(files->from, F_OK) != 0 && access(shared, F_OK) == 0)
         memcpy(files->from, shared, sizeof shared);
 }
@@ -70,6 +77,35 @@ static int is_bucket(void *owner, const char *name)
 {
     (void)owner;
     return slice_to_bytes(slice_from(name), &(uint8_t){0}, 1);
+}
+
+/* Finds the node's folder that the backup's mark names. restic restores it below the backup's
+ * folder. That copy comes first, so that a test of it does not read the running node's files. */
+static void find_in_place(struct data_files *files, const char *file)
+{
+    char mark[PATH_MAX], below[PATH_MAX];
+    LOCAL_BUF(text, FILE_DIR_MAX);
+    snprintf(mark, sizeof mark, "%s" BACKUP_MARK_ENDING, file);
+    int rv = file_load(mark, &text, NULL);
+    if (rv == ERR_NOT_FOUND || (rv == 0 && text.len == 0)) return;
+    struct slice path = slice_trim(buf_slice(&text));
+    if (rv != 0 || !slice_starts(path, slice_of("/"))) {
+        cli_report(files->cli, files->command, 0, "%s is unreadable or names no folder.", mark);
+        return;
+    }
+    char original[FILE_DIR_MAX + 1];
+    snprintf(original, sizeof original, "%.*s", (int)path.len, path.at);
+    snprintf(below, sizeof below, "%.*s%s", folder_len(file), file, original + 1);
+    const char *dir = access(below, F_OK) == 0 ? below : original;
+    if (strlen(dir) >= FILE_DIR_MAX) {
+        cli_report(files->cli, files->command, 0, "the path %s is too long.", dir);
+    } else if (access(dir, F_OK) != 0) {
+        cli_report(files->cli, files->command, 0, "the backup left its uploaded files in %s: %s.",
+                   dir, strerror(errno));
+    } else {
+        cli_report(files->cli, files->command, 0, "reading uploaded files from %s.", dir);
+        file_store_init(&files->node, dir);
+    }
 }
 
 void data_files_init(struct data_files *files, const struct data_options *options)
@@ -86,8 +122,9 @@ void data_files_init(struct data_files *files, const struct data_options *option
                    file_list(named, is_bucket, NULL, NULL) > 0;
     if (is_node) file_store_init(&files->node, named);
     if (named != NULL) snprintf(files->from, sizeof files->from, "%s", named);
-    if ((named == NULL || is_node) && options->file != NULL && strcmp(options->file, "-") != 0)
-        find_backup(files, options->file);
+    if (options->file == NULL || strcmp(options->file, "-") == 0) return;
+    if (named == NULL || is_node) find_backup(files, options->file);
+    if (named == NULL) find_in_place(files, options->file);
 }
 
 void data_files_close(struct data_files *files)

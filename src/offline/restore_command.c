@@ -144,6 +144,7 @@ const struct cli_command restore_command = {
     .help =
         "FILE is a file of `livetea backup`; - is standard input. The whole file is checked.\n"
         "If FILE is a folder, the command takes the newest .bak file in it.\n"
+        "Without --files, it also reads the node's folder that FILE.in-place names.\n"
         "Messages keep their numbers, times and digests. The cluster gets a new id, so members\n"
         "of the old one cannot connect to it. Each uploaded file is checked against its digest.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the file cannot be used. After an\n"

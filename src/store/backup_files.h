@@ -3,12 +3,17 @@
  *   ID.DIGEST   a file's plain bytes (chat/files.h), both parts in hex. It is complete and synced
  *   partial     the file that is being written
  *
- * A name never gets other bytes, so any number of backups can share a folder. Pure.
+ * A name never gets other bytes, so any number of backups can share a folder.
+ *
+ * A backup "in place" has copies of only those files that a node's folder lacks. Its mark,
+ * FILE.in-place, holds the absolute path of that folder. Release 0.5.0 left the mark empty. Pure.
  */
 #pragma once
 #include <stdio.h>
 
 #include "chat/files.h"
+
+#define BACKUP_MARK_ENDING ".in-place"
 
 enum { BACKUP_FILES_DIR_SIZE = 1040, BACKUP_FILE_PATH_SIZE = BACKUP_FILES_DIR_SIZE + 66 };
 

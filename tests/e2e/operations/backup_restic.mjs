@@ -29,16 +29,18 @@ function shellOf(server) {
     HOME: server.at('root'),
     LIVETEA_CONFIG: server.at('etc/livetea.conf'),
   };
-  const standIns = `livetea() { '${program}' "$@"; }; apt() { :; }
+  const standIns = `livetea() { [ $1 = setup ] || '${program}' "$@"; }; apt() { :; }
     systemctl() { livetea nightly-backup; }\n`;
   const places = {
     '/root': env.HOME,
     '/etc/livetea': server.at('etc'),
     '/var/lib/livetea': server.node.dataDir,
+    '/var/backups/livetea': server.backups,
+    '/mnt/disk': server.at('disk'),
     'sftp:store.example.com:chat': process.env.BACKUP_TEST_REPOSITORY ?? server.at('store'),
   };
   const anyPlace = RegExp(Object.keys(places).join('|'), 'g');
-  for (const name of ['root', 'etc']) fs.mkdirSync(server.at(name));
+  for (const name of ['root', 'etc', 'disk']) fs.mkdirSync(server.at(name));
   return text =>
     bash(standIns + text.replace(anyPlace, place => places[place]), { env, cwd: env.HOME });
 }
@@ -70,11 +72,20 @@ test('everything up to the last round comes back after a fire', limit, async t =
   const stored = async () =>
     JSON.parse(await type('/root/store stats --mode raw-data --json')).total_size;
 
+  const filesDir = server.at('disk/files');
+  const moveFiles = async () => {
+    await node.stop();
+    await type(/`(mv .*?)`/.exec(fs.readFileSync(`${top}/docs/files.md`, 'utf8'))[1]);
+    await node.start(['--files-dir', filesDir]).ready();
+  };
+
   const files = await fill(node);
+  await moveFiles();
+  fs.writeFileSync(server.at('etc/livetea.conf'), `[files]\ndir = ${filesDir}\n`);
   await follow('Away from the machine');
   await follow('Back up every quarter of an hour');
   assert.deepEqual(filesBelow(`${server.backups}/files`), []);
-  assert.equal(new Set(filesBelow(server.files).map(file => fs.statSync(file).ino)).size, count);
+  assert.equal(new Set(filesBelow(filesDir).map(file => fs.statSync(file).ino)).size, count);
 
   const before = await stored();
   for (let i = 0; i < 20; i++) await node.say('lobby', `message ${i}`);
@@ -84,7 +95,19 @@ test('everything up to the last round comes back after a fire', limit, async t =
   assert.ok(added > 0 && added < 5e6);
   await round('a round without events');
 
+  assert.match(await type(commandsOf('guide.md', 'Backup')), /All is well\.\n$/);
+  assert.match(
+    await type(`exec 2>&1\n${commandsOf('backups.md', 'Test the restic copy')}`),
+    /reading uploaded files from restored\/.*All is well\.\n$/s,
+  );
+
   const events = await node.events();
+  const [first] = JSON.parse(await type('/root/store snapshots --json'));
+  await type(
+    commandsOf('backups.md', 'Choose an earlier copy').replace('4bba301e', first.short_id),
+  );
+  const earlier = await type('livetea restore restored --data-dir restored/trial; rm -r restored');
+  assert.ok(earlier.replaceAll(',', '').includes(`Restored ${events.length - 20} events`), earlier);
   await node.kill();
 
   // Before anybody restores, the node starts without its data, and its new chat gets backups.
@@ -98,8 +121,10 @@ test('everything up to the last round comes back after a fire', limit, async t =
   const settings = fs.readFileSync(server.at('etc/livetea.conf'));
   for (const dir of [node.dataDir, server.backups, server.at('etc'), server.at('root/.cache')])
     fs.rmSync(dir, { recursive: true });
-  await follow('Restore with files in place');
+  fs.rmSync(filesDir, { recursive: true });
+  await follow('From a burnt server to the same chat');
   await node.start().ready();
+  await moveFiles();
   assert.deepEqual(await node.events(), events);
   for (const { name, url } of files)
     assert.deepEqual((await download(node, url)).bytes, bytesOf(name));

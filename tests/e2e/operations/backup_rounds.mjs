@@ -89,9 +89,18 @@ test('files in place: older backups keep their copies until they are gone', limi
   assert.equal(copies(), 2);
   assert.match(await restore(0, older), /Checked 2 files/);
   fs.rmSync(older);
-  await server.run(0, nightly, inPlace);
+  assert.doesNotMatch(await server.run(0, nightly, inPlace), /is not a backup/);
   assert.equal(copies(), 0);
-  assert.match(await restore(3, server.backups), /3 of 3 files cannot be used.*--files/);
+  assert.match(await restore(0, server.backups), /Checked 3 files/);
+  for (const [mark, words] of [
+    [server.at('gone'), /left its uploaded files in \S+gone: No such file/],
+    ['files', /names no folder/],
+    ['/long'.repeat(1000), /names no folder/],
+    ['', /3 of 3 files cannot be used.*--files/], // as release 0.5.0 wrote it
+  ]) {
+    fs.writeFileSync(`${todays(server)}.in-place`, mark);
+    assert.match(await restore(3, server.backups), words);
+  }
   assert.match(await restore(0, server.backups, '--files', server.files), /Checked 3 files/);
 
   // This stands for the folder of a node that has not fetched the last file yet.
