@@ -1,5 +1,8 @@
 #include "node/files_thread.h"
 
+#include <unistd.h>
+
+#include "base/log.h"
 #include "base/reserve.h"
 #include "node/loop.h"
 #include "node/worker/web_thread.h"
@@ -63,6 +66,39 @@ static void on_status(void *owner, const struct files_status *status)
     struct files_status_msg *msg = mem_new(sizeof *msg);
     *msg = (struct files_status_msg){.msg.kind = MSG_FILES_STATUS, .status = *status};
     mailbox_send(thread->domain, &msg->msg);
+}
+
+static void note_sent(void *owner, const struct stored_file *file)
+{
+    *(bool *)owner |= file->ref.is_sent;
+}
+
+static bool has_sent_files(const char *dir)
+{
+    struct file_store store;
+    bool has_any = false;
+    file_store_init(&store, dir);
+    for (size_t bucket = 0; bucket < FILE_BUCKETS && !has_any; bucket++)
+        (void)file_store_list(&store, bucket, note_sent, &has_any);
+    return has_any;
+}
+
+int files_thread_check_dir(const struct config *config, bool is_restored, struct errmsg *errmsg)
+{
+    char inside[CONFIG_FILES_DIR_SIZE];
+    const char *dir = config->files.dir;
+    struct errmsg advice;
+    snprintf(inside, sizeof inside, "%s/files", config->node.data_dir);
+    if (dir[0] == '\0' || !has_sent_files(inside) || has_sent_files(dir)) return 0;
+    /* An existing folder may be a mount point, which mv cannot replace. */
+    bool exists = access(dir, F_OK) == 0;
+    errmsg_set(&advice,
+               "files.dir is empty, but the data directory has uploads. With the node stopped, "
+               "run: mv %s'%s'%s '%s'",
+               exists ? "" : "-T ", inside, exists ? "/*" : "", dir);
+    if (is_restored) return errmsg_fail(errmsg, ERR_DATA, "%s", advice.text);
+    log_warn("uploads are in the wrong folder", "reason=\"%s\"", advice.text);
+    return 0;
 }
 
 int files_thread_start(struct files_thread **out, const struct files_thread_options *options,

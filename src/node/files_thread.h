@@ -14,6 +14,10 @@ struct files_thread_options {
     struct mailbox *domain; /* gets MSG_FILES_STATUS */
 };
 
+/* Logs a warning if files.dir has no files, while the data directory has some. At the first start
+ * of restored data, returns ERR_DATA instead. Call it before any thread starts. Blocks. */
+int files_thread_check_dir(const struct config *config, bool is_restored, struct errmsg *errmsg);
+
 /* Returns 0, ERR_IO, or ERR_BUSY if another process uses files.dir. */
 int files_thread_start(struct files_thread **out, const struct files_thread_options *options,
                        struct errmsg *errmsg);

@@ -1,13 +1,13 @@
 // Scheduled backups: skipped rounds, files in place, a container's loop, and the newest backup.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { BackupServer, filesBelow, setAge } from '../../lib/backup_server.mjs';
 import { program } from '../../lib/cluster.mjs';
-import { PIECE, sendFiles } from '../../lib/files.mjs';
+import { PIECE, download, sendFiles } from '../../lib/files.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
@@ -190,4 +190,33 @@ test("a folder means its newest backup, unless that is a new chat's", limit, asy
     await server.run(1, ['restore', backups, ...trial]),
   );
   assert.match(await server.run(0, ['restore', file, ...trial]), /Checked 1 file/);
+});
+
+test('an empty files.dir stops a restored node, and other nodes warn', limit, async t => {
+  const server = await BackupServer.start(t);
+  const { node } = server;
+  const { files } = await sendFiles(node, 'lobby', { plan: 'the plan' });
+  const followAdvice = async dir => {
+    execSync(/run: (mv .*')/.exec(node.log())[1]);
+    fs.rmSync(node.logFile);
+    await node.start(['--files-dir', dir]).ready();
+    assert.equal(String((await download(node, files[0].url)).bytes), 'the plan');
+    assert.doesNotMatch(node.log(), /files\.dir is empty/);
+    await node.stop();
+  };
+  await server.run(0, nightly);
+  await node.stop();
+
+  const missing = server.at('new folder');
+  await node.start(['--files-dir', missing]).ready();
+  await node.stop();
+  assert.match(node.log(), /uploads are in the wrong folder/);
+  await followAdvice(missing);
+
+  const mounted = server.at('disk');
+  fs.mkdirSync(`${mounted}/lost+found`, { recursive: true });
+  fs.rmSync(node.dataDir, { recursive: true });
+  await server.run(0, ['restore', server.backups]);
+  for (let i = 0; i < 2; i++) assert.equal(await node.start(['--files-dir', mounted]).end(), 3);
+  await followAdvice(mounted);
 });
