@@ -6,9 +6,12 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/file.h"
+#include "base/little_endian.h"
 #include "base/platform.h"
 #include "base/reserve.h"
 #include "cli/file_words.h"
@@ -20,6 +23,8 @@ enum {
     WAITS_MAX = 20,
     NAMED_MAX = 20, /* more missing files are only counted */
     WORDS_MAX = 2048,
+    CHECK_DAYS = 30, /* between two checks of a copy */
+    DAY_S = 24 * 3600,
     /* Results beside exit codes and FILE_COPIES_REMOVED. */
     NOT_FOUND = -2,
     UNAVAILABLE = -3
@@ -31,6 +36,15 @@ int file_copies_fail(const struct file_copies *copies, const char *path)
 {
     return admin_report(copies->admin, CLI_REJECTED, "%s: %s", path,
                         platform_explain(&(struct errmsg){{0}}, path));
+}
+
+/* Timers follow the local time, so their backups could miss a day of UTC. */
+static uint64_t local_day(void)
+{
+    struct tm local = {0};
+    time_t now = clock_wall_ms() / 1000;
+    (void)localtime_r(&now, &local);
+    return (uint64_t)(now + local.tm_gmtoff) / DAY_S;
 }
 
 int file_copies_open(struct file_copies *copies)
@@ -52,6 +66,7 @@ int file_copies_open(struct file_copies *copies)
         if (!copies->is_open) close(copies->fd);
     }
     (void)unlinkat(copies->fd, "partial", 0);
+    copies->day = local_day();
     buf_init(&copies->needed, SIZE_MAX / 2);
     buf_init(&copies->added, SIZE_MAX / 2);
     return 0;
@@ -166,18 +181,41 @@ static int write_pieces(struct download *download, int fd)
     return memcmp(&digest, &file->digest, sizeof digest) == 0 ? 0 : UNAVAILABLE;
 }
 
+static bool is_check_due(const struct file_copies *copies, const struct file_info *file)
+{
+    if (copies->skips_check || copies->is_counting) return false;
+    return little_load_u32(file->digest.bytes) % CHECK_DAYS == copies->day % CHECK_DAYS;
+}
+
+static bool matches_digest(const char *path, const struct file_info *file)
+{
+    static char piece[FILE_PIECE];
+    struct digest digest = {{0}};
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) return false;
+    for (uint64_t i = 0; i < file_pieces(file->size); i++) {
+        size_t len = 0;
+        if (file_read(fd, piece, sizeof piece, &len) != 0) break;
+        file_digest_add(&digest, slice_make(piece, len));
+    }
+    close(fd);
+    return memcmp(&digest, &file->digest, sizeof digest) == 0;
+}
+
+/* A damaged copy stays until a sound one replaces it, because it may be all that is left. */
 static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
                      const struct file_info *file)
 {
     char path[BACKUP_FILE_PATH_SIZE];
     struct stat about;
-    if (stat(backup_file_path(path, copies->dir, file), &about) == 0 && S_ISREG(about.st_mode) &&
-        (uint64_t)about.st_size == file->size)
-        return 0;
+    bool exists = stat(backup_file_path(path, copies->dir, file), &about) == 0;
+    bool is_complete = exists && S_ISREG(about.st_mode) && (uint64_t)about.st_size == file->size;
+    if (is_complete && (!is_check_due(copies, file) || matches_digest(path, file))) return 0;
     if (copies->is_counting) {
         copies->new_bytes += file->size;
         return 0;
     }
+    if (exists) admin_report(copies->admin, 0, "%s is damaged. Fetching it again", path);
     struct download download = {.copies = copies, .file = file};
     snprintf(download.url, sizeof download.url, "/api/cluster/files/%" PRIu64 "/%zu", number,
              place);
@@ -190,7 +228,8 @@ static int copy_file(struct file_copies *copies, uint64_t number, size_t place,
     close(fd);
     if (code != 0) unlink(download.partial);
     struct backup_file added = {.id = file->id, .digest = file->digest};
-    if (code == 0) buf_append(&copies->added, &added, sizeof added);
+    /* Earlier backups need a renewed copy, even if this backup fails. */
+    if (code == 0 && !exists) buf_append(&copies->added, &added, sizeof added);
     copies->copied += code == 0;
     return code;
 }

@@ -1,8 +1,9 @@
 /* Copies the files of a running node's events into the folder of a backup or an export
  * (store/backup_files.h), and prunes that folder.
  *
- * The first file creates and locks the folder. A file that is there already is not read. Functions
- * return 0, or an exit code after they have reported the error. One thread.
+ * The first file creates and locks the folder. A copy that is there already is read on one day in
+ * thirty, and fetched again if it is damaged. Functions return 0, or an exit code after they have
+ * reported the error. One thread.
  *
  * A backup "in place" copies only the files that a node's folder lacks. Pruning keeps no other
  * copies for a backup with that mark.
@@ -19,13 +20,15 @@ struct file_copies { /* the caller sets the fields before `is_open`; the others 
     const char *keep_for;            /* a folder with backups whose files stay; may be NULL */
     bool is_off;                     /* --without-files */
     bool must_prune;
+    bool skips_check;       /* --without-check */
     struct file_store node; /* --in-place; without it, its dir is empty */
 
     bool is_open, has_made_dir;
     bool is_counting;   /* file_copies_take copies nothing, and adds to new_bytes */
     uint64_t new_bytes; /* of the files that the folder lacks */
-    struct buf added;   /* a struct backup_file for each that this command wrote */
+    struct buf added;   /* a struct backup_file for each that the folder lacked before */
     int fd;             /* of the folder */
+    uint64_t day;       /* local days since 1970, when the folder was opened */
     struct client_kept connection;
     struct buf needed;          /* a struct backup_file for each; only with must_prune */
     uint64_t count, bytes;      /* of the files that the folder has for these events */
@@ -52,7 +55,7 @@ int file_copies_prune(struct file_copies *copies);
 int file_copies_prune_first(struct file_copies *copies, const char *path);
 /* Deletes the unfinished backups that killed commands have left in keep_for. */
 void file_copies_drop_partials(const struct file_copies *copies);
-/* Deletes the files that this command wrote. No backup needs them, because the folder is locked. */
+/* Deletes the files that this command added. No backup needs them, because the folder is locked. */
 void file_copies_take_back(struct file_copies *copies);
 /* "3 files, 12 MB, 1 new: FILE.files". Prints nothing if there are none. */
 void file_copies_tell(const struct file_copies *copies, FILE *out);

@@ -65,8 +65,8 @@ static char *const *environment_with(struct buf *out, const struct cli *cli,
 
 static int make_backup(struct round *round)
 {
-    static char words[][16] = {"--quiet",    "--force",    "--files",      "--prune",
-                               "--keep-for", "--in-place", "--secret-file"};
+    static char words[][16] = {"--quiet",    "--force",    "--files",       "--prune",
+                               "--keep-for", "--in-place", "--secret-file", "--without-check"};
     char files[PATH_MAX], *argv[12] = {round->file, words[0], words[1], words[2], files};
     int argc = 5;
     snprintf(files, sizeof files, "%s/files", round->config.backup.dir);
@@ -74,6 +74,8 @@ static int make_backup(struct round *round)
         argv[argc++] = words[3];
         argv[argc++] = words[4];
         argv[argc++] = round->config.backup.dir;
+    } else {
+        argv[argc++] = words[7];
     }
     argv[argc++] = words[5];
     argv[argc++] = round->in_place;

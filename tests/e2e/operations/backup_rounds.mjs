@@ -1,7 +1,7 @@
 // Scheduled backups: skipped rounds, files in place, a container's loop, and the newest backup.
 import assert from 'node:assert/strict';
 import { execSync, spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { test } from 'node:test';
@@ -219,4 +219,43 @@ test('an empty files.dir stops a restored node, and other nodes warn', limit, as
   await server.run(0, ['restore', server.backups]);
   for (let i = 0; i < 2; i++) assert.equal(await node.start(['--files-dir', mounted]).end(), 3);
   await followAdvice(mounted);
+});
+
+test('each day, the backup checks other copies, and renews damaged ones', limit, async t => {
+  const server = await BackupServer.start(t);
+  // A copy's day follows from its digest. Find a content for each of the thirty days.
+  const contents = new Map();
+  for (let i = 0; contents.size < 30; i++) {
+    const digest = createHash('sha256').update(Buffer.alloc(16)).update(`sound ${i}`).digest();
+    contents.set(digest.readUInt32LE() % 30, `sound ${i}`);
+  }
+  for (const rest = [...contents]; rest.length > 0;)
+    await sendFiles(server.node, 'lobby', Object.fromEntries(rest.splice(0, 10)));
+  server.env.LIVETEA_BACKUP_EVERY = '15m';
+  await server.run(0, nightly);
+  const copies = filesBelow(`${server.backups}/files`);
+  const dayOf = file => Buffer.from(file.slice(-32), 'hex').readUInt32LE() % 30;
+  const sound = () => copies.filter(file => fs.readFileSync(file, 'utf8').startsWith('sound'));
+  assert.equal(new Set(copies.map(dayOf)).size, 30);
+  for (const file of copies) fs.writeFileSync(file, 'w', { flag: 'r+' });
+
+  await server.node.say('lobby', 'news');
+  server.makeDue();
+  assert.equal(await server.run(0, nightly), '', 'later rounds of a day check nothing');
+  assert.match(await server.run(0, nightly), /is damaged\. Fetching it again/);
+  const today = dayOf(sound()[0]);
+  assert.deepEqual(
+    sound(),
+    copies.filter(file => dayOf(file) === today),
+  );
+  assert.equal(await server.run(0, nightly), '', 'sound copies stay');
+
+  const hours = Number(server.env.TZ.slice('NOON'.length));
+  const step = hours > 0 ? 1 : -1; // a zone is at most 24 hours away from UTC
+  await server.run(0, nightly, { TZ: `NOON${hours - 24 * step}` });
+  const days = [today, (today + step + 30) % 30];
+  assert.deepEqual(
+    sound(),
+    copies.filter(file => days.includes(dayOf(file))),
+  );
 });
