@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { BackupServer, filesBelow, setAge } from '../../lib/backup_server.mjs';
-import { program } from '../../lib/cluster.mjs';
+import { program, run } from '../../lib/cluster.mjs';
 import { PIECE, download, sendFiles } from '../../lib/files.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -258,4 +258,25 @@ test('each day, the backup checks other copies, and renews damaged ones', limit,
     sound(),
     copies.filter(file => days.includes(dayOf(file))),
   );
+});
+
+test('status names the backups that never expire, and still succeeds', limit, async t => {
+  const server = await BackupServer.start(t);
+  const advice = async (...more) => {
+    const { err } = await until('status succeeds', async () => {
+      const result = await run(['status', ...more], { env: server.env });
+      return result.code === 0 && result;
+    });
+    return err;
+  };
+  await server.run(0, nightly);
+  assert.equal(await advice(), '');
+  for (let i = 0; i < 2; i++) {
+    fs.writeFileSync(todays(server), 'something else');
+    await server.run(0, nightly);
+  }
+  const words = await advice('-o', 'table');
+  assert.match(words, /never expire, so they keep deleted texts/);
+  assert.deepEqual(words.match(/\.bak.*/g).sort(), ['.bak.old', '.bak.old.2']);
+  assert.equal(await advice('-o', 'json'), '');
 });
