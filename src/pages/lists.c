@@ -107,9 +107,11 @@ struct people lists_people(const struct lists *lists, struct slice room)
 
 /* ---- nodes ---- */
 
-static bool is_url(struct slice url)
+/* A page on HTTPS must not lead people to plain HTTP. */
+static bool may_offer(struct slice url, struct slice own)
 {
-    return slice_starts(url, slice_of("http://")) || slice_starts(url, slice_of("https://"));
+    if (slice_starts(url, slice_of("https://"))) return true;
+    return slice_starts(url, slice_of("http://")) && !slice_starts(own, slice_of("https://"));
 }
 
 void side_add_elsewhere(struct buf *out, const struct overview *overview, struct slice path,
@@ -125,7 +127,7 @@ void side_add_elsewhere(struct buf *out, const struct overview *overview, struct
         struct slice url = slice_from(node->http);
         bool serves = node->state != MEMBER_AWAY && node->state != MEMBER_CATCHING_UP;
         /* Nodes behind a proxy share one address. */
-        if (node->is_self || !serves || !is_url(url) || slice_equal(url, own)) continue;
+        if (node->is_self || !serves || !may_offer(url, own) || slice_equal(url, own)) continue;
         if (links.len > 0) markup_add(&links, trc(language, "between names", " or "));
         markup_add(&links, "<a href=\"");
         buf_add_html(&links, url);
