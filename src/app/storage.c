@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/fatal.h"
+#include "node/files_thread.h"
 #include "projections/checkpoint.h"
 #include "store/event_store.h"
 #include "store/fault.h"
@@ -139,6 +140,7 @@ int storage_open(struct storage *storage, struct errmsg *errmsg)
     int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
     if (rv == 0) rv = rejoin_open(&storage->dir, &options, errmsg);
     if (rv == ERR_FORMAT) end_damaged(storage, errmsg->text);
+    if (rv == 0) rv = files_thread_check_dir(config, storage->dir.state == DATA_DIR_ALONE, errmsg);
     if (rv != 0) return rv;
 
     bool is_alone =
