@@ -115,8 +115,8 @@ void load_set(struct load *load, int place, struct slice value, struct config_or
     }
 }
 
-/* Does the value contain a '#' that looks like a comment? inih knows only ';' after a value, so the
- * '#' would become part of a path or a name. */
+/* Does the value contain a '#' that looks like a comment? Only ';' begins one after a value, so
+ * the '#' would become part of a path or a name. */
 static bool has_hash_comment(const struct setting *setting, struct slice value)
 {
     for (size_t i = 0; !setting->is_prose && i < value.len; i++) {

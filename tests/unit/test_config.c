@@ -471,14 +471,48 @@ static void long_comments_and_blank_lines_are_ignored(void **state)
     buf_close(&text);
 }
 
+static void a_long_value_arrives_whole(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char end[] = " --chmod=D700,F600  '#a' #b;c";
+    char value[CONFIG_LIST_MAX + 1], text[2 * sizeof value];
+    for (int width = 150; width <= 210; width++) {
+        snprintf(value, sizeof value, "rsync %0*d%s", width, 7, end);
+        snprintf(text, sizeof text, "[backup]\ncommand = %s\n", value);
+        assert_loads(fixture, text);
+        assert_string_equal(fixture->config.backup.command, value);
+    }
+    snprintf(value, sizeof value, "%0*d ; b", CONFIG_LIST_MAX - 4, 7);
+    snprintf(text, sizeof text, "[backup]\ncommand = \"%s\" ; the longest\n", value);
+    assert_loads(fixture, text);
+    assert_string_equal(fixture->config.backup.command, value);
+}
+
+static void each_line_of_a_list_can_have_a_comment(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_loads(fixture, "[http]\ninside = 10.0.0.1 ; one\n  10.0.0.2 ; two\n\t10.0.0.3\n");
+    assert_string_equal(fixture->config.http.inside, "10.0.0.1 10.0.0.2 10.0.0.3");
+}
+
+static void a_line_that_a_comment_cuts_short_is_ignored_with_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_loads(fixture, "[chat]\nrate ; = 2\n[log ; later]\nrate = 3\n");
+    assert_int_equal(fixture->config.chat.rate, 3);
+    assert_non_null(strstr(fixture->warnings.at, "tea.conf:2: 'rate ; = 2' is ignored"));
+    assert_non_null(strstr(fixture->warnings.at, "tea.conf:3: 'log ; later' is ignored"));
+}
+
 static void an_endless_word_is_too_long(void **state)
 {
     struct fixture *fixture = *state;
     struct buf text;
     buf_init(&text, 8 * 1024);
-    buf_printf(&text, "[log]\nfile = /%0500d\n[nowhere]\na = 1\n", 7);
+    buf_printf(&text, "[log]\nfile = /%01000d\n[nowhere]\na = 1\n", 7);
     buf_add_char(&text, '\0');
-    assert_error(fixture, text.at, "tea.conf:2: this line is too long\n");
+    assert_error(fixture, text.at, "tea.conf:2: [log] file = /000");
+    assert_non_null(strstr(fixture->errors.at, "000: too long\n"));
     assert_non_null(strstr(fixture->errors.at, "tea.conf:4: unknown section [nowhere]\n"));
     buf_close(&text);
 }
@@ -760,6 +794,9 @@ int main(void)
         TEST(a_list_can_continue_in_indented_lines_of_any_length),
         TEST(long_comments_and_blank_lines_are_ignored),
         TEST(an_endless_word_is_too_long),
+        TEST(a_long_value_arrives_whole),
+        TEST(each_line_of_a_list_can_have_a_comment),
+        TEST(a_line_that_a_comment_cuts_short_is_ignored_with_a_warning),
         TEST(an_indented_line_is_an_error_except_after_a_list),
         TEST(comments_line_ends_and_byte_order_marks_are_ignored),
         TEST(a_comment_after_a_value_begins_with_a_semicolon),
