@@ -218,8 +218,13 @@ static int read_secret(char out[CLIENT_SECRET_MAX], const struct config *config,
         return 0;
     FILE *file = fopen(path, "re");
     if (file != NULL && fgets(out, CLIENT_SECRET_MAX, file) == NULL) out[0] = '\0';
+    int next = file == NULL ? EOF : fgetc(file);
     if (file != NULL) (void)fclose(file);
     out[strcspn(out, "\r\n")] = '\0';
+    if (strlen(out) == CLIENT_SECRET_MAX - 1 && next != EOF && next != '\r' && next != '\n')
+        return errmsg_fail(errmsg, ERR_CONFIG,
+                           "the secret in accounts.oidc_secret_file has more than %d bytes",
+                           CLIENT_SECRET_MAX - 1);
     if (out[0] != '\0') return 0;
     return errmsg_fail(errmsg, ERR_CONFIG, "accounts.oidc_secret_file is empty or cannot be read");
 }

@@ -310,6 +310,15 @@ describe('a provider that misbehaves', { skip }, () => {
     assert.deepEqual(ways, [[true, null, null], [false, 'rsa', clientSecret]]);
   });
 
+  test('a secret that is too long is reported, and not cut', async () => {
+    fs.writeFileSync(team.secretFile, 's'.repeat(1024));
+    try {
+      assert.match(errorOf(await visitor().comeBack('kari')), /has more than 1023 bytes/);
+    } finally {
+      fs.writeFileSync(team.secretFile, `${clientSecret}\n`);
+    }
+  });
+
   test('linking needs the same session, and an identity that nobody has', async () => {
     const enter = async (one, login) => assert.equal((await one.submit('/-/sign-in?password', { do: 'sign-in', login, password })).status, 303);
     const one = visitor(), link = () => one.submit('/-/settings', { do: 'link', password });
