@@ -148,6 +148,9 @@ enum chat_rejection chat_execute(struct chat *chat, const struct command *comman
 /* The same without the rate limit, for a command that has passed it already. */
 enum chat_rejection chat_judge(const struct chat *chat, const struct command *command);
 
+/* Does any code apply this kind? If not, chat_check rejects it: its event would change nothing. */
+bool chat_applies(enum event_kind kind);
+
 /* The checks that need no state, so any thread and node can do them first. */
 enum chat_rejection chat_check(const struct chat_limits *limits, const struct command *command);
 

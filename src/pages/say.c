@@ -180,8 +180,7 @@ static void on_say(struct live_event *event)
     if (!read_room(&route, event->channel, json_get(payload, "room")))
         refusal = chat_rejection_message(CHAT_ROOM_INVALID);
     else if (kind.len > 0 &&
-             !(event_find_kind(kind, &command.kind) &&
-               (is_conversation_kind(command.kind) || command.kind == EVENT_LATER_SET)))
+             !(event_find_kind(kind, &command.kind) && kind_has(command.kind, KIND_FROM_PAGE)))
         refusal = N_("This node does not know that command.");
     else if (!command_id_from(&command.id, json_text(payload, "id")))
         refusal = N_("This message has no valid id.");

@@ -9,6 +9,7 @@
 
 #include "base/buf.h"
 #include "base/checksum.h"
+#include "chat/chat.h"
 #include "chat/command.h"
 #include "promise.h"
 
@@ -467,6 +468,13 @@ static void a_forwarded_command_keeps_its_bytes(void **state)
     buf_close(&buf);
 }
 
+static void every_kind_is_applied(void **state)
+{
+    (void)state;
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+        if (!chat_applies(kind)) fail_msg("chat_applies lacks %s", event_kinds[kind].type.at);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -478,6 +486,7 @@ int main(void)
         PROMISE("P2 P4", a_batch_returns_its_commands_in_order),
         cmocka_unit_test(a_damaged_batch_returns_nothing),
         PROMISE("P12", a_forged_batch_returns_all_commands_or_none),
+        cmocka_unit_test(every_kind_is_applied),
         cmocka_unit_test(a_full_batch_refuses_one_more_unchanged),
         cmocka_unit_test(as_many_small_commands_as_allowed_fit),
         cmocka_unit_test(a_batch_has_a_salt_for_each_command),
