@@ -38,6 +38,10 @@ void format_switch_encode(char out[FORMAT_SWITCH_SIZE], uint32_t format);
 /* Returns false if the entry is not a switch, or is damaged. */
 bool format_switch_decode(uint32_t *format, struct slice entry);
 
+/* Returns ERR_TOO_LARGE if only a newer release can read this entry of the log. Returns 0 for any
+ * other entry, also for an invalid one. */
+int formats_check_entry(uint64_t index, struct slice entry, struct errmsg *errmsg);
+
 /* Returns the newest format that every member has reported to read. Sets `oldest` to the name of a
  * member that keeps it from being newer, or that has not reported yet. `self` is this node, which
  * reads DATA_FORMAT_NEWEST. */

@@ -29,9 +29,12 @@ static void tell_entry(struct fsm *fsm, uint64_t index)
     fsm->handler.on_entry(fsm->handler.owner, index);
 }
 
-static void tell_fatal(struct fsm *fsm, const char *error_message)
+static void tell_fatal(struct fsm *fsm, int rv, const char *error_message)
 {
-    fsm->handler.on_fatal(fsm->handler.owner, error_message);
+    if (rv == ERR_TOO_LARGE)
+        fsm->handler.on_newer(fsm->handler.owner, error_message);
+    else
+        fsm->handler.on_fatal(fsm->handler.owner, error_message);
 }
 
 static void tell_event(struct fsm *fsm, const struct event *event, struct shared *bytes)
@@ -234,7 +237,16 @@ static void decide_base(struct fsm *fsm, uint64_t index, struct slice entry)
     if (rv == 0) rv = check_cluster(fsm, &manifest, &errmsg);
     manifest.index = index;
     if (rv == 0) rv = take_manifest(fsm, &manifest, &errmsg);
-    if (rv != 0) tell_fatal(fsm, errmsg.text);
+    if (rv != 0) tell_fatal(fsm, rv, errmsg.text);
+}
+
+/* Ends the node if the entry is of a newer release. */
+static bool stop_if_newer(struct fsm *fsm, uint64_t index, struct slice entry)
+{
+    struct errmsg errmsg;
+    int rv = formats_check_entry(index, entry, &errmsg);
+    if (rv != 0) tell_fatal(fsm, rv, errmsg.text);
+    return rv != 0;
 }
 
 static void decide(struct fsm *fsm, uint64_t index, struct slice entry)
@@ -250,6 +262,7 @@ static void decide(struct fsm *fsm, uint64_t index, struct slice entry)
     bool has_commands = !format_switch_decode(&format, entry) && !bots_valid(entry) &&
                         !webhook_cursors_valid(entry);
     if (has_commands && batch_read(entry, on_command, fsm, &errmsg) != 0) {
+        if (stop_if_newer(fsm, index, entry)) return;
         fsm->damaged++;
         log_error("an entry of the log cannot be read", "index=%" PRIu64 " reason=\"%s\"", index,
                   errmsg.text);
@@ -286,12 +299,12 @@ static void check_repeated(struct fsm *fsm, uint64_t index, struct slice entry)
     if (expected == 0 || index < expected) return;
     fsm->expected.index = 0;
     if (index == expected) (void)batch_read(entry, compare_id, &search, NULL);
-    if (search.is_found) return;
+    if (search.is_found || stop_if_newer(fsm, index, entry)) return;
     errmsg_set(&errmsg,
                "event %" PRIu64 " of this history came with entry %" PRIu64
                " of the raft log, and the cluster has something else there",
                fsm->expected.number, expected);
-    tell_fatal(fsm, errmsg.text);
+    tell_fatal(fsm, ERR_DATA, errmsg.text);
 }
 
 void fsm_expect(struct fsm *fsm, const struct event *last)
@@ -329,7 +342,7 @@ static void fill_gap(struct fsm *fsm)
 {
     struct errmsg errmsg;
     if (check_digest(fsm, &fsm->goal, &errmsg) != 0) {
-        tell_fatal(fsm, errmsg.text);
+        tell_fatal(fsm, ERR_DATA, errmsg.text);
         return;
     }
     fsm->is_filled = true;
@@ -367,6 +380,7 @@ int fsm_backfill(struct fsm *fsm, struct slice bytes, struct errmsg *errmsg)
         fsm->handler.on_outcome(fsm->handler.owner, &event.id, CHAT_APPLIED, &event);
     }
     shared_unref(copy);
+    if (rv == ERR_TOO_LARGE) tell_fatal(fsm, rv, "an event of the cluster " MADE_BY_NEWER_RELEASE);
     if (rv == 0 && event.number == fsm->goal.number) fill_gap(fsm);
     return rv;
 }
@@ -452,7 +466,7 @@ static int restore(struct raft_fsm *raft_fsm, struct raft_buffer *buf)
     if (rv == 0) rv = check_cluster(fsm, &manifest, &errmsg);
     if (rv == 0) rv = take_manifest(fsm, &manifest, &errmsg);
     if (rv != 0) {
-        tell_fatal(fsm, errmsg.text);
+        tell_fatal(fsm, rv, errmsg.text);
         return RAFT_MALFORMED; /* raft keeps the buffer then */
     }
     fsm->log_bytes = 0;

@@ -5,8 +5,9 @@
  * outcome for the client that waits. Entries that the event store has from before the start are
  * skipped.
  *
- * `apply` must not fail, because libraft would stop without an error. If an entry cannot be read,
- * that is so on every node. It counts as empty, and is logged as an error.
+ * `apply` must not fail, because libraft would stop without an error. An entry, snapshot or event
+ * of a newer release ends the node: other nodes have applied it, so skipping it would fork the
+ * history. An entry that is invalid for every release counts as empty, and is logged as an error.
  *
  * Snapshots have no events. They are manifests (manifest.h), which say how far the history
  * reached. So after a snapshot from the leader, or a start with an old event store, events may be
@@ -65,6 +66,8 @@ struct fsm_handler {
     void (*on_bots)(void *owner);
     /* The data is unusable. Should not return. The message says why, but not what to do. */
     void (*on_fatal)(void *owner, const char *error_message);
+    /* The data is intact, but needs a newer release. Should not return. The message says so. */
+    void (*on_newer)(void *owner, const char *error_message);
 };
 
 struct fsm_waiting; /* an entry that waits for missing events */
@@ -118,7 +121,8 @@ int fsm_digest(struct fsm *fsm, uint64_t number, struct digest *digest);
 uint64_t fsm_decided(const struct fsm *fsm);
 
 /* Takes the next missing event, as another node sent it; `bytes` is borrowed. Returns 0,
- * ERR_FORMAT or ERR_TOO_LARGE if it is damaged, or ERR_DATA if it does not continue the history. */
+ * ERR_FORMAT if it is damaged, ERR_DATA if it does not continue the history, or ERR_TOO_LARGE after
+ * on_newer. */
 int fsm_backfill(struct fsm *fsm, struct slice bytes, struct errmsg *errmsg);
 /* Call it after the last event of a chunk. */
 void fsm_backfill_flush(struct fsm *fsm);

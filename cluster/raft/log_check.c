@@ -467,8 +467,10 @@ static int scan_snapshot(struct log_check_found *found, const struct listing *li
     name[strlen(name) - 5] = '\0';
     snprintf(path, sizeof path, "%s/%s", listing->dir, name);
     if (rv == 0) rv = read_file(path, &bytes, errmsg);
-    if (rv == 0 && manifest_decode(&found->manifest, buf_slice(&bytes), &reason) != 0)
-        rv = wrong(errmsg, listing->dir, name, reason.text);
+    if (rv != 0) return rv;
+    rv = manifest_decode(&found->manifest, buf_slice(&bytes), &reason);
+    if (rv == ERR_TOO_LARGE) return errmsg_fail(errmsg, rv, "%s", reason.text);
+    if (rv != 0) rv = wrong(errmsg, listing->dir, name, reason.text);
     if (rv == 0 && found->manifest.index != numbers[1])
         rv = wrong(errmsg, listing->dir, name, "its index is not the one in its name");
     if (rv != 0) return rv;

@@ -42,7 +42,8 @@ enum log_check_depth {
 };
 
 /* Checks the metadata files, the segments and the newest snapshot, and whether they fit together.
- * Returns 0, ERR_DATA with the file and the place, or ERR_IO. A missing directory counts as empty.
+ * Returns 0, ERR_DATA with the file and the place, ERR_TOO_LARGE for the snapshot of a newer
+ * release, or ERR_IO. A missing directory counts as empty.
  *
  *   metadata1, metadata2
  *     format u64 = 1 | version u64 | term u64 | voted for u64

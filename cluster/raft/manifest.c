@@ -5,6 +5,7 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
+#include "chat/data_formats.h"
 
 enum { /* offsets */
        AT_VERSION = 8,
@@ -38,11 +39,16 @@ void manifest_encode(char out[MANIFEST_SIZE], const struct manifest *manifest)
     little_store(out + AT_CRC, crc32c(slice_make(out, AT_CRC)), 4);
 }
 
+static bool has_intact_head(struct slice bytes)
+{
+    return bytes.len >= MANIFEST_SIZE &&
+           little_load_u32(bytes.at + AT_CRC) == crc32c(slice_first(bytes, AT_CRC));
+}
+
 static bool is_whole(struct slice bytes, uint32_t version)
 {
-    if (bytes.len < MANIFEST_SIZE || version < 1) return false;
+    if (!has_intact_head(bytes) || version < 1) return false;
     if (little_load_u32(bytes.at + AT_LENGTH) != bytes.len) return false;
-    if (little_load_u32(bytes.at + AT_CRC) != crc32c(slice_first(bytes, AT_CRC))) return false;
     struct slice bots = manifest_bots(bytes), cursors = manifest_cursors(bytes);
     return (bots.len == 0 || bots_valid(bots)) &&
            (cursors.len == 0 || webhook_cursors_valid(cursors));
@@ -52,15 +58,11 @@ int manifest_decode(struct manifest *manifest, struct slice bytes, struct errmsg
 {
     if (bytes.len < AT_CLUSTER || memcmp(bytes.at, magic, sizeof magic) != 0)
         return errmsg_fail(errmsg, ERR_FORMAT, "the raft log's snapshot was not made by Live Tea");
-    /* Check the version first: a newer one may have its checksum elsewhere. */
+    /* This comes before the lists, because a newer format may have other ones. */
     uint32_t version = little_load_u32(bytes.at + AT_VERSION);
-    if (version > MANIFEST_VERSION) {
-        return errmsg_fail(
-            errmsg, ERR_TOO_LARGE,
-            "the raft log's snapshot has version %u and was made by a newer Live Tea. "
-            "Start that release again",
-            (unsigned)version);
-    }
+    if (has_intact_head(bytes) &&
+        (version > MANIFEST_VERSION || little_load_u32(bytes.at + AT_FORMAT) > DATA_FORMAT_NEWEST))
+        return errmsg_fail(errmsg, ERR_TOO_LARGE, "the raft log's snapshot " MADE_BY_NEWER_RELEASE);
     if (!is_whole(bytes, version))
         return errmsg_fail(errmsg, ERR_FORMAT,
                            "the raft log's snapshot is damaged: its checksum is wrong");

@@ -13,6 +13,8 @@
  * the version is 2. Version 1 may have a list, too: a node that had missed the switch to format 2
  * wrote one.
  *
+ * Later versions must keep the checksum in its place, or older nodes take them for damage.
+ *
  * Pure.
  */
 #pragma once

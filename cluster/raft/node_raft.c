@@ -153,6 +153,11 @@ static void on_fsm_fatal(void *owner, const char *error_message)
     node_fatal_data(owner, "%s", error_message);
 }
 
+static void on_newer(void *owner, const char *error_message)
+{
+    node_fatal(owner, 3, "%s", error_message);
+}
+
 static void on_format(void *owner, uint32_t format)
 {
     struct node *node = owner;
@@ -278,7 +283,8 @@ static bool open_raft(struct node *node, const char *path)
                                             .digest_at = digest_at,
                                             .on_format = on_format,
                                             .on_bots = on_bots,
-                                            .on_fatal = on_fsm_fatal};
+                                            .on_fatal = on_fsm_fatal,
+                                            .on_newer = on_newer};
     fsm_init(&node->fsm, &node->raft, node->options.chat, node->options.dir->cluster,
              node->options.meta.index, &fsm_handler);
     node->options.chat->format = node->options.dir->format;
@@ -397,6 +403,7 @@ void node_raft_start(struct node *node, bool must_bootstrap)
     int rv =
         must_bootstrap ? log_check_forget_beginning(path, &errmsg) : log_check_clear(path, &errmsg);
     if (rv == 0) rv = log_check_raft_dir(&found, path, LOG_CHECK_START, &errmsg);
+    if (rv == ERR_TOO_LARGE) on_newer(node, errmsg.text);
     if (rv != 0 && rv != ERR_DATA) node_fatal(node, 1, "%s", errmsg.text);
     if (rv == ERR_DATA) node_damaged(node, "%s", errmsg.text);
     if (node->is_silent || !open_raft(node, path)) {

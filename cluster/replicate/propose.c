@@ -139,6 +139,17 @@ static int64_t time_for(const struct propose_handler *handler, const struct comm
     return trusted_ms < wall_ms ? trusted_ms : wall_ms;
 }
 
+/* The first node has checked the format, too. But a single command that is too new would stop every
+ * node of an older release. */
+static enum chat_rejection judge(struct chat *chat, const struct proposal *proposal,
+                                 uint64_t now_ms, uint32_t *wait_ms)
+{
+    const struct command *command = &proposal->command;
+    if (command_format(command) > chat->format) return CHAT_NOT_YET;
+    return proposal->has_token ? chat_judge(chat, command)
+                               : chat_execute(chat, command, now_ms, wait_ms);
+}
+
 /* Moves commands from the queue into a batch, and rejects those that are not allowed. Returns the
  * batch's number of commands. */
 static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wall_ms)
@@ -152,9 +163,7 @@ static uint32_t fill_batch(struct propose *propose, uint64_t now_ms, int64_t wal
         if (count == BATCH_COMMANDS_MAX) break;
         proposal->command.at_ms = time_for(handler, &proposal->command, wall_ms);
         proposal->command.format = propose->chat->format;
-        enum chat_rejection rejection =
-            proposal->has_token ? chat_judge(propose->chat, &proposal->command)
-                                : chat_execute(propose->chat, &proposal->command, now_ms, &wait_ms);
+        enum chat_rejection rejection = judge(propose->chat, proposal, now_ms, &wait_ms);
         if (rejection != CHAT_ACCEPTED) {
             leave_queue(propose, proposal);
             reject(propose, proposal, rejection, wait_ms);

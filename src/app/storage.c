@@ -112,6 +112,13 @@ static int check_after_crash(const struct storage *storage, struct errmsg *errms
     return rv;
 }
 
+static void on_newer(uint64_t number)
+{
+    struct errmsg reason;
+    errmsg_set(&reason, "event %" PRIu64 " " MADE_BY_NEWER_RELEASE, number);
+    fatal(3, "data not usable", reason.text);
+}
+
 static int open_history(struct storage *storage, struct errmsg *errmsg)
 {
     data_dir_path(&storage->dir, "history", storage->history, sizeof storage->history);
@@ -119,6 +126,7 @@ static int open_history(struct storage *storage, struct errmsg *errmsg)
                                           .map_bytes = storage->config->store.map_size,
                                           .on_damage = on_damage,
                                           .on_fault = on_fault,
+                                          .on_newer = on_newer,
                                           .may_heal = storage->config->cluster.heal,
                                           .damage_owner = storage};
     int rv = take_fault(storage, errmsg);

@@ -26,6 +26,22 @@ static const char batch_magic[4] = {'L', 'T', 'E', 'B'};
 
 /* ---- commands ---- */
 
+static uint32_t later_format(uint32_t a, uint32_t b)
+{
+    return a > b ? a : b;
+}
+
+uint32_t command_format(const struct command *command)
+{
+    uint32_t format = event_kinds[command->kind].format;
+    if (command->about != 0) format = later_format(format, FORMAT_CHANGES);
+    if (command->thread != 0) format = later_format(format, FORMAT_THREADS);
+    if (command->files.len > 0) format = later_format(format, FORMAT_FILES);
+    if (command->mentions.len > 0)
+        format = later_format(format, mentions_format(command->mentions));
+    return format;
+}
+
 size_t command_texts_len(const struct command *command)
 {
     return command->room.len + command->sender.len + command->text.len + command->files.len +
@@ -100,8 +116,9 @@ static void take_lists(struct cursor *cursor, struct command *command)
         fail(cursor, "mentions");
 }
 
-/* `version` is that of the batch, or 0 for a forwarded command. */
-static void take_command(struct cursor *cursor, struct command *command, uint32_t version)
+/* `version` is that of the batch, or 0 for a forwarded command. Returns false if the command is of
+ * a newer release, and skips its other members then. */
+static bool take_command(struct cursor *cursor, struct command *command, uint32_t version)
 {
     uint64_t members = take_array_size(cursor, "command");
     if (members != COMMAND_MEMBERS && members < COMMAND_MEMBERS_ALL) fail(cursor, "command");
@@ -121,10 +138,15 @@ static void take_command(struct cursor *cursor, struct command *command, uint32_
     else
         command->at_ms = take_at_ms(cursor, "at_ms");
     command->retried = take_bool(cursor, "retried");
-    if (members == COMMAND_MEMBERS) return;
+    if (members == COMMAND_MEMBERS) return true;
     uint64_t kind = take_u64(cursor, "kind");
-    if (kind >= EVENT_KINDS) fail(cursor, "kind");
-    command->kind = (enum event_kind)(kind < EVENT_KINDS ? kind : 0);
+    if (cursor->wrong != NULL) return true;
+    if (kind >= EVENT_KINDS || members > COMMAND_MEMBERS_MENTIONS) {
+        for (uint64_t i = COMMAND_MEMBERS + 1; i < members && cursor->wrong == NULL; i++)
+            skip_value(cursor);
+        return false;
+    }
+    command->kind = (enum event_kind)kind;
     command->about = take_u64(cursor, "about");
     command->about_seq = take_u64(cursor, "about_seq");
     command->changes_left = take_u64(cursor, "changes_left");
@@ -146,15 +168,16 @@ static void take_command(struct cursor *cursor, struct command *command, uint32_
         command->files = take_files(cursor, "files");
     else if (members != taken)
         fail(cursor, "command");
+    return true;
 }
 
 int command_decode(struct command *command, struct slice *rest, struct errmsg *errmsg)
 {
     struct cursor cursor = cursor_make(*rest);
-    take_command(&cursor, command, 0);
+    bool is_known = take_command(&cursor, command, 0);
     if (cursor.wrong != NULL) return errmsg_fail(errmsg, ERR_FORMAT, "command: %s", cursor.wrong);
     *rest = slice_make(cursor.at, left(&cursor));
-    return 0;
+    return is_known ? 0 : errmsg_fail(errmsg, ERR_TOO_LARGE, "command: of a newer release");
 }
 
 /* ---- batches ---- */
@@ -200,17 +223,18 @@ void batch_finish(struct buf *batch, uint32_t commands_count)
     little_store(head + 4, crc32c(slice_skip(buf_slice(batch), BATCH_CHECKED_FROM)), 4);
 }
 
-/* Checks the header and sets `packed` to the msgpack. Returns NULL, or what is wrong. */
+/* Checks the header and sets `packed` to the msgpack. Returns NULL, or what is wrong. Sets
+ * `version` only if the checksum matches. */
 static const char *batch_open(struct slice bytes, struct slice *packed, uint32_t *version,
                               uint32_t *count)
 {
     if (bytes.len < BATCH_HEADER) return "shorter than its header";
-    if (bytes.len > BATCH_BYTES_MAX) return "longer than allowed";
     if (memcmp(bytes.at, batch_magic, sizeof batch_magic) != 0) return "not a batch of commands";
     if (little_load_u32(bytes.at + 4) != crc32c(slice_skip(bytes, BATCH_CHECKED_FROM)))
         return "checksum does not match";
     *version = little_load_u32(bytes.at + 8);
     if (*version < BATCH_PLAIN || *version > DATA_FORMAT_NEWEST) return "of an unknown version";
+    if (bytes.len > BATCH_BYTES_MAX) return "longer than allowed";
     *count = little_load_u32(bytes.at + 12);
     if (*count == 0 || *count > BATCH_COMMANDS_MAX) return "impossible number of commands";
 
@@ -230,14 +254,16 @@ int batch_read(struct slice bytes, batch_fn on_command, void *owner, struct errm
     struct slice packed;
     uint32_t version = 0, count = 0;
     const char *wrong = batch_open(bytes, &packed, &version, &count);
+    bool is_known = version <= DATA_FORMAT_NEWEST;
     if (wrong == NULL) {
         struct cursor cursor = cursor_make(packed);
         take_array(&cursor, count, "count");
-        for (uint32_t i = 0; i < count && cursor.wrong == NULL; i++)
-            take_command(&cursor, &commands[i], version);
+        for (uint32_t i = 0; i < count && is_known && cursor.wrong == NULL; i++)
+            is_known = take_command(&cursor, &commands[i], version);
         if (left(&cursor) > 0) fail(&cursor, "bytes after the last command");
         wrong = cursor.wrong;
     }
+    if (!is_known) return errmsg_fail(errmsg, ERR_TOO_LARGE, "batch: of a newer release");
     if (wrong != NULL)
         return errmsg_fail(errmsg, ERR_FORMAT, "batch of %zu bytes: %s", bytes.len, wrong);
     for (uint32_t i = 0; i < count; i++)

@@ -18,6 +18,7 @@
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "cluster/formats.h"
 #include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
 #include "offline/data_files.h"
@@ -92,7 +93,8 @@ static int look_at_entry(void *owner, uint64_t index, struct slice bytes)
 {
     struct recover *recover = owner;
     struct manifest manifest;
-    (void)index;
+    int rv = formats_check_entry(index, bytes, &recover->errmsg);
+    if (rv != 0) return rv;
     if (manifest_decode(&manifest, bytes, NULL) != 0) return 0;
     if (manifest.number <= recover->chat.number) return 0;
     recover->missing_to = manifest.number;
@@ -104,7 +106,7 @@ static int look_at_raft(struct recover *recover)
     struct errmsg reason;
     data_dir_path(&recover->dir, "raft", recover->raft_path, sizeof recover->raft_path);
     int rv = log_check_raft_dir(&recover->raft, recover->raft_path, LOG_CHECK_ALL, &reason);
-    if (rv == ERR_IO) {
+    if (rv == ERR_IO || rv == ERR_TOO_LARGE) {
         recover->errmsg = reason;
         return rv;
     }
@@ -219,7 +221,7 @@ static void on_command(void *owner, const struct command *command)
     recover->taken++;
 }
 
-/* Like fsm_apply, treats an entry that cannot be read as one without commands. */
+/* Like fsm_apply, treats an invalid entry as one without commands. */
 static int apply_entry(void *owner, uint64_t index, struct slice bytes)
 {
     struct recover *recover = owner;

@@ -47,6 +47,7 @@ struct verify {
     struct event_meta meta;
     struct flaw flaw; /* the first one */
     struct data_files files;
+    bool is_newer; /* some data needs a newer release, and no repair */
     bool is_bad[PARTS];
     bool is_derived_bad, has_failed;
 };
@@ -67,6 +68,7 @@ __attribute__((format(printf, 3, 4))) static void tell(const struct verify *veri
 
 static void tell_bad(struct verify *verify, enum part part, int rv, const struct errmsg *errmsg)
 {
+    if (rv == ERR_TOO_LARGE) verify->is_newer = true;
     if (rv == ERR_DATA || rv == ERR_FORMAT || rv == ERR_TOO_LARGE)
         verify->is_bad[part] = true;
     else
@@ -423,7 +425,7 @@ static int look(struct verify *verify)
     event_store_close(verify->store);
     if (verify->is_bad[PART_RAFT] || verify->is_bad[PART_HISTORY] ||
         (verify->flaw.number != 0 && !verify->has_failed)) {
-        tell_what_to_do(verify);
+        if (!verify->is_newer) tell_what_to_do(verify);
         return DATA_NOT_USABLE;
     }
     if (verify->has_failed) return CLI_REJECTED;

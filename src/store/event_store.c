@@ -190,6 +190,8 @@ static int check_last(const struct event_store *store, MDB_txn *txn, struct errm
     struct event last;
     rv = event_get(store, txn, store->marks.number, &last, NULL);
     if (rv == ERR_UNREADABLE) return 0;
+    if (rv == ERR_TOO_LARGE)
+        return errmsg_fail(errmsg, rv, "the last event " MADE_BY_NEWER_RELEASE);
     if (rv != 0) return damaged(errmsg, "the last event cannot be read");
     if (memcmp(&last.digest, &store->marks.digest, sizeof last.digest) != 0)
         return damaged(errmsg, "the last event has another digest than the marks");
@@ -337,6 +339,7 @@ int event_store_open(struct event_store **out, const struct event_store_options 
     if (rv != 0) goto fail;
     log_mark_load(store);
     store->on_damage = options->on_damage;
+    store->on_newer = options->on_newer;
     store->damage_owner = options->damage_owner;
     *out = store;
     return 0;

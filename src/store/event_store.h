@@ -62,6 +62,8 @@ struct event_store_options {
     /* Called instead if LMDB crashes on the damage (fault.h). Must not return. NULL = on_damage. A
      * process can have one store with these functions. */
     void (*on_fault)(void *owner, const char *what);
+    /* Called on any thread that reads an event of a newer release. Must not return. May be NULL. */
+    void (*on_newer)(uint64_t number);
     void *damage_owner;
     bool may_heal;     /* single damaged events are flaws (mend.h), and do not count as damage */
     bool is_unchecked; /* opens it also if the last event is damaged, for event_store_verify */

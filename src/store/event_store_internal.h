@@ -68,6 +68,7 @@ struct event_store {
     bool is_map_full;     /* the last write transaction failed for this reason */
     bool copies_on_write; /* btrfs: overwriting needs free space, too */
     void (*on_damage)(void *owner, const char *what);
+    void (*on_newer)(uint64_t number);
     void *damage_owner;
 };
 

@@ -78,7 +78,12 @@ size_t event_store_flaws(const struct event_store *store, struct flaw *first)
 int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t number,
                    struct slice value, struct event *event)
 {
-    if (event_decode(event, value, NULL) == 0) {
+    int rv = event_decode(event, value, NULL);
+    if (rv == ERR_TOO_LARGE) {
+        if (store->on_newer != NULL) store->on_newer(number);
+        return rv;
+    }
+    if (rv == 0) {
         if (event->number != number) return ERR_DATA;
         struct flaw flaw = {
             .number = number, .has_placeholder = true, .is_erased = event->is_erased};

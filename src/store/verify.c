@@ -37,6 +37,8 @@ static int check_event(struct event_walk *walk, const MDB_val *key, const MDB_va
     int rv = event_decode(&event, slice_of_val(data), &why);
     if (rv != 0 || event.is_unreadable) /* lists the flaw */
         (void)event_of_value(walk->store, walk->txn, number, slice_of_val(data), &event);
+    if (rv == ERR_TOO_LARGE)
+        return errmsg_fail(errmsg, rv, "event %" PRIu64 " " MADE_BY_NEWER_RELEASE, number);
     if (rv != 0 || chat_take(walk->chat, &event, &why) != 0)
         return bad_event(walk->damage, number, errmsg, why.text);
     return walk->on_event == NULL ? 0 : walk->on_event(walk->owner, &event, errmsg);

@@ -2,6 +2,7 @@
  * webhooks' cursors. */
 #include <stdio.h>
 
+#include "base/wire.h"
 #include "chat/all_accounts.h"
 #include "cluster/formats.h"
 #include "nodes.h"
@@ -200,6 +201,88 @@ static void a_new_cluster_uses_the_newest_format_that_all_founders_read(void **s
     }
 }
 
+/* ---- commands that are too new ---- */
+
+/* It bypasses the first node's checks, so the leader alone must reject the command. */
+static void assert_not_yet(enum event_kind kind, bool has_file, bool has_thread, unsigned place)
+{
+    struct message message;
+    struct command *command = &message.request.command;
+    struct file_info file = {.size = 1, .name = slice_of("tea.txt")};
+    LOCAL_BUF(files, FILE_LIST_MAX);
+    if (has_file) file_list_add(&files, &file);
+    message_init(&message, "yes");
+    command->kind = kind;
+    command->files = buf_slice(&files);
+    command->thread = has_thread ? 1 : 0;
+    message_send(&message, place);
+    if (message.response.kind != RESPONSE_REJECTED || message.response.rejection != CHAT_NOT_YET)
+        fail_msg("%s in format %u, file %d, thread %d: %s", event_kinds[kind].type.at,
+                 (unsigned)leader()->dir.format, has_file, has_thread,
+                 chat_rejection_code(message.response.rejection));
+}
+
+static void send_too_early(enum event_kind kind, uint32_t format)
+{
+    for (unsigned parts = 0; parts < 4; parts++) {
+        bool has_file = (parts & 1) != 0, has_thread = (parts & 2) != 0;
+        bool is_too_new = format < event_kinds[kind].format ||
+                          (has_file && format < FORMAT_FILES) ||
+                          (has_thread && format < FORMAT_THREADS);
+        if (!is_too_new) continue;
+        assert_not_yet(kind, has_file, has_thread, leader()->place);
+        bool can_be_forwarded = is_thread_lawful(kind, has_thread ? 1 : 0, false);
+        if (can_be_forwarded) assert_not_yet(kind, has_file, has_thread, nodes_follower());
+    }
+}
+
+static void no_kind_reaches_the_log_of_an_older_format(void **state)
+{
+    (void)state;
+    for (uint32_t format = 1; format < DATA_FORMAT_NEWEST; format++) {
+        if (format > 1) nodes_end(NULL);
+        nodes_prepare(NODES, SHORT_LOG);
+        cluster.oldest_reads = format;
+        nodes_start_all();
+        nodes_write_many(0, 1, "hello");
+        nodes_agree();
+        assert_format(format);
+        uint64_t index = leader()->chat.index;
+        for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+            send_too_early(kind, format);
+        assert_int_equal(leader()->chat.index, index);
+        assert_int_equal(nodes_write_many(0, 1, "hello"), 2);
+        nodes_agree();
+    }
+}
+
+static void forward_unknown_kind_and_message(void *follower)
+{
+    struct node *node = follower;
+    struct message message;
+    LOCAL_BUF(frame, 1024);
+    wire_put_u32(&frame, 2);
+    message_init(&message, "yes");
+    message.request.command.kind = EVENT_MESSAGE_PINNED;
+    command_encode(&frame, &message.request.command);
+    frame.at[frame.len - 4] = EVENT_KINDS; /* three zeros follow the kind */
+    message_init(&message, "hello");
+    command_encode(&frame, &message.request.command);
+    rpc_send(node->links, node->leadership.leader, RPC_FORWARD, 1, buf_slice(&frame));
+}
+
+static void a_forwarded_kind_of_a_newer_release_harms_no_other_command(void **state)
+{
+    (void)state;
+    nodes_begin(NODES, SHORT_LOG);
+    nodes_write_many(0, 1, "hello");
+    struct computer *follower = &cluster.computers[nodes_follower()];
+    computer_run(follower, forward_unknown_kind_and_message, follower->node);
+    nodes_reach(2);
+    for (unsigned i = 0; i < NODES; i++)
+        assert_true(cluster.computers[i].process.is_running);
+}
+
 /* ---- cursors ---- */
 
 static void save_cursor(void *next)
@@ -267,6 +350,9 @@ int main(void)
         cmocka_unit_test_teardown(a_new_cluster_uses_the_newest_format_that_all_founders_read,
                                   nodes_end),
         cmocka_unit_test_teardown(format_2_has_no_cursors_in_the_log, nodes_end),
+        cmocka_unit_test_teardown(no_kind_reaches_the_log_of_an_older_format, nodes_end),
+        cmocka_unit_test_teardown(a_forwarded_kind_of_a_newer_release_harms_no_other_command,
+                                  nodes_end),
         cmocka_unit_test_teardown(cursors_survive_snapshots_and_a_restart_of_all_nodes, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,6 +9,8 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
+#include "base/checksum.h"
+#include "base/little_endian.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "cluster/formats.h"
@@ -37,6 +39,7 @@ struct one {
     const struct digest *stored;
     uint32_t format; /* told last */
     unsigned fatals;
+    unsigned newer; /* times on_newer was called */
     char error_message[ERRMSG_MAX];
 };
 
@@ -103,6 +106,13 @@ static void on_fatal(void *owner, const char *error_message)
     snprintf(one->error_message, sizeof one->error_message, "%s", error_message);
 }
 
+static void on_newer(void *owner, const char *error_message)
+{
+    struct one *one = owner;
+    one->newer++;
+    assert_non_null(strstr(error_message, "Install a newer release"));
+}
+
 static void one_init(struct one *one, uint64_t stored_index)
 {
     *one = (struct one){.fatals = 0};
@@ -117,7 +127,8 @@ static void one_init(struct one *one, uint64_t stored_index)
                                    .digest_at = digest_at,
                                    .on_format = on_format,
                                    .on_bots = on_bots,
-                                   .on_fatal = on_fatal});
+                                   .on_fatal = on_fatal,
+                                   .on_newer = on_newer});
 }
 
 static void one_close(struct one *one)
@@ -882,6 +893,109 @@ static void a_log_may_begin_with_a_manifest(void **state)
     one_close(&joiner);
 }
 
+/* ---- data of a newer release ---- */
+
+enum { AT_BATCH_VERSION = 8, AT_FIRST_COMMAND = 29 };
+
+/* Makes a batch of a message and a pin. Returns the place of the pin's kind. */
+static size_t make_pin_entry(struct buf *out)
+{
+    struct command command = {.room = slice_of("tea"),
+                              .sender = slice_of("Maja"),
+                              .text = slice_of("yes"),
+                              .salt.is_set = true,
+                              .format = DATA_FORMAT_NEWEST};
+    buf_reset(out);
+    assert_true(batch_add(out, &command));
+    command.kind = EVENT_MESSAGE_PINNED;
+    assert_true(batch_add(out, &command));
+    size_t place = out->len - 4;
+    assert_int_equal(out->at[place], EVENT_MESSAGE_PINNED);
+    batch_finish(out, 2);
+    return place;
+}
+
+static void forge(struct buf *batch, size_t place, int value)
+{
+    batch->at[place] = (char)value;
+    little_store(batch->at + 4, crc32c(slice_skip(buf_slice(batch), 8)), 4);
+}
+
+static void assert_stops(struct slice entry)
+{
+    struct one one;
+    one_init(&one, 0);
+    apply_bytes(&one, 1, entry);
+    assert_int_equal(one.newer, 1);
+    assert_true(one.fatals == 0 && one.fsm.damaged == 0);
+    assert_true(one.events_count == 0 && one.entry == 0 && one.chat.index == 0);
+    one_close(&one);
+
+    stored_up_to_three(&one, 6); /* as if the newer release had run here */
+    apply_to(&one, 2);
+    apply_bytes(&one, 3, entry);
+    assert_true(one.newer == 1 && one.fatals == 0);
+    one_close(&one);
+}
+
+static void an_entry_of_a_newer_release_ends_the_node(void **state)
+{
+    (void)state;
+    char base[MANIFEST_SIZE];
+    LOCAL_BUF(entry, 1024);
+    forge(&entry, make_pin_entry(&entry), EVENT_KINDS);
+    assert_stops(buf_slice(&entry));
+    make_pin_entry(&entry);
+    forge(&entry, AT_BATCH_VERSION, DATA_FORMAT_NEWEST + 1);
+    assert_stops(buf_slice(&entry));
+    manifest_encode(base, &(struct manifest){.format = DATA_FORMAT_NEWEST + 1});
+    assert_stops(slice_make(base, sizeof base));
+    assert_stops(slice_of("LTEAPOLL"));
+}
+
+/* All releases skip these, so the history goes on without them. */
+static void an_invalid_entry_counts_as_empty(void **state)
+{
+    (void)state;
+    struct one one;
+    LOCAL_BUF(entry, 1024);
+    one_init(&one, 0);
+    make_pin_entry(&entry);
+    forge(&entry, AT_FIRST_COMMAND + 2, 0xff); /* the room is not UTF-8 */
+    apply_bytes(&one, 1, buf_slice(&entry));
+    make_pin_entry(&entry);
+    entry.at[AT_BATCH_VERSION]++; /* with a wrong checksum */
+    apply_bytes(&one, 2, buf_slice(&entry));
+    apply_bytes(&one, 3, slice_of("LTEAHOOK"));
+    assert_true(one.fsm.damaged == 3 && one.entry == 3);
+    assert_true(one.newer == 0 && one.fatals == 0 && one.events_count == 0);
+    one_close(&one);
+}
+
+static void a_snapshot_or_fetched_event_of_a_newer_release_ends_the_node(void **state)
+{
+    (void)state;
+    struct one source, away;
+    struct event event;
+    char bytes[MANIFEST_SIZE];
+    one_init(&away, 0);
+    manifest_encode(bytes, &(struct manifest){.format = DATA_FORMAT_NEWEST + 1});
+    assert_int_not_equal(restore(&away, bytes), 0);
+    assert_int_equal(away.newer, 1);
+
+    whole(&source, 1, bytes);
+    assert_int_equal(restore(&away, bytes), 0);
+    assert_int_equal(event_decode(&event, shared_slice(source.bytes[0]), NULL), 0);
+    event.salt.is_set = true;
+    event.version = DATA_FORMAT_NEWEST + 1;
+    struct shared *newer = event_encode(&event);
+    assert_int_equal(fsm_backfill(&away.fsm, shared_slice(newer), NULL), ERR_TOO_LARGE);
+    assert_true(away.newer == 2 && away.fatals == 0 && away.events_count == 0);
+    shared_unref(newer);
+    one_close(&source);
+    one_close(&away);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -906,6 +1020,9 @@ int main(void)
         cmocka_unit_test(what_waited_is_applied_in_pieces),
         cmocka_unit_test(what_waits_is_freed_with_the_machine),
         cmocka_unit_test(a_log_may_begin_with_a_manifest),
+        cmocka_unit_test(an_entry_of_a_newer_release_ends_the_node),
+        cmocka_unit_test(an_invalid_entry_counts_as_empty),
+        cmocka_unit_test(a_snapshot_or_fetched_event_of_a_newer_release_ends_the_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,6 +10,7 @@
 #include "base/checksum.h"
 #include "base/little_endian.h"
 #include "chat/bots.h"
+#include "chat/data_formats.h"
 #include "cluster/raft/manifest.h"
 #include "promise.h"
 
@@ -55,8 +56,7 @@ static void a_flip_of_any_bit_is_found(void **state)
         manifest_encode(bytes, &sample);
         bytes[bit / 8] = (char)(bytes[bit / 8] ^ (1 << bit % 8));
         int rv = manifest_decode(&back, slice_make(bytes, sizeof bytes), &errmsg);
-        /* In the version it may be taken for a newer one. */
-        assert_true(rv == ERR_FORMAT || (bit / 32 == 2 && rv == ERR_TOO_LARGE));
+        assert_int_equal(rv, ERR_FORMAT);
         assert_true(errmsg.text[0] != '\0');
     }
 }
@@ -84,10 +84,16 @@ static void a_newer_version_is_named_as_such(void **state)
     manifest_encode(bytes, &sample);
     little_store(bytes + 8, MANIFEST_VERSION + 1, 4);
     little_store(bytes + 12, sizeof bytes, 4);
+    little_store(bytes + 76, crc32c(slice_make(bytes, 76)), 4);
     assert_int_equal(manifest_decode(&back, slice_make(bytes, sizeof bytes), &errmsg),
                      ERR_TOO_LARGE);
     assert_non_null(strstr(errmsg.text, "newer Live Tea"));
 
+    /* A newer format may have a list that this release does not know. */
+    manifest_encode(bytes, &(struct manifest){.format = DATA_FORMAT_NEWEST + 1, .lists_size = 40});
+    assert_int_equal(manifest_decode(&back, slice_make(bytes, sizeof bytes), NULL), ERR_TOO_LARGE);
+
+    manifest_encode(bytes, &sample);
     little_store(bytes + 8, 0, 4); /* there never was such a one */
     little_store(bytes + 12, MANIFEST_SIZE, 4);
     little_store(bytes + 76, crc32c(slice_make(bytes, 76)), 4);

@@ -90,6 +90,7 @@ static int setup(void **state)
         .text_code_points_max = 4000, .rate = 2, .rate_window_ms = 1000};
     log = (struct log){.response = SUBMITTED};
     chat_init(&log.chat, &limits);
+    log.chat.format = 1;
     log.propose = propose_new(&log.chat, QUEUE_MAX,
                               &(struct propose_handler){.owner = &log,
                                                         .draw_salt = draw_salt,
