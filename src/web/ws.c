@@ -92,9 +92,11 @@ struct shared *ws_close_frame(int code)
     return frame_new(WSLAY_CONNECTION_CLOSE, slice_make(payload, code == WS_NO_CODE ? 0 : 2));
 }
 
+/* After a frame without a payload, the client of Python's slack_sdk waits for more bytes. At its
+ * timeout, it drops the frames that it has read together with that one. */
 struct shared *ws_ping_frame(void)
 {
-    return frame_new(WSLAY_PING, (struct slice){NULL, 0});
+    return frame_new(WSLAY_PING, slice_of("tea"));
 }
 
 struct shared *ws_pong_frame(struct slice payload)

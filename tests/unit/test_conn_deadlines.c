@@ -303,7 +303,7 @@ static void joins_and_silence_have_deadlines(void **state)
     UNTIL(server, has(&server->received, "join|"));
     conn_server_skip(server->conns, WS_PING_EVERY_MS);
     UNTIL(server, client_read(client) || client->got.len > 0);
-    assert_true(slice_equal(buf_slice(&client->got), slice_of("\x89\x00")));
+    assert_true(slice_equal(buf_slice(&client->got), slice_of("\x89\x03tea")));
     client_send(client, slice_of("\x8a\x80\0\0\0\0"));
     turns(server, 5);
     buf_reset(&client->got);
@@ -312,7 +312,7 @@ static void joins_and_silence_have_deadlines(void **state)
         turns(server, 5);
     }
     client_expect(client, "\x88\x02\x03\xe9");
-    assert_true(slice_starts(buf_slice(&client->got), slice_of("\x89\x00\x89\x00")));
+    assert_true(slice_starts(buf_slice(&client->got), slice_of("\x89\x03tea\x89\x03tea")));
     client_close(client);
     UNTIL(server, server->closed_count == 2);
     assert_int_equal(server->last_end, CONN_END_IDLE);
