@@ -239,6 +239,7 @@ describe("an app behind a proxy's login", () => {
     await enable(own);
     const { out, err } = await own.cli(['bots', 'add', 'parrot', '--app']);
     assert.match(err, /SLACK_API_URL works only on the node's machine/);
+    assert.match(err, /5\.2 or newer[^]*sends its token to Slack/);
     [, token] = /^SLACK_BOT_TOKEN=xoxb-(.*)/.exec(out);
   }, limit);
   after(() => own?.down(), limit);

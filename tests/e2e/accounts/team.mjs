@@ -257,6 +257,7 @@ test("the administrator's pages: roles, reset links, erasing, bots and the log",
   await kari.page.fill('#bot', 'alerts');
   for (const key of ['Tab', 'Tab', 'Tab', 'Space', 'Enter']) await kari.page.keyboard.press(key);
   await kari.page.locator('textarea#secret:focus + #copy').waitFor();
+  await kari.page.getByText('or the app sends its token to Slack').waitFor();
   const lines = await kari.page.inputValue('#secret');
   const [, appToken] = /^SLACK_BOT_TOKEN=xoxb-(\S+)\nSLACK_APP_TOKEN=xapp-\1\nSLACK_API_URL=http:\S+\/api\/$/.exec(lines);
   assert.equal((await ask(node, 'GET /api/rooms', appToken)).status, 200);
