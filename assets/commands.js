@@ -1,5 +1,5 @@
-// Recognizes Slack's commands. A few of them open a feature. The others get a warning, because
-// everybody in the room would read them.
+// Recognizes commands, such as those of Slack and its apps. A few of them open a feature. The
+// others get a warning, because everybody in the room would read them.
 import { tr } from "./words.js";
 /** @import { Box } from "./box.js" */
 
@@ -15,12 +15,11 @@ import { tr } from "./words.js";
  * @type {Record<string, (typed: TypedCommand) => unknown>} */
 export const features = {};
 
-const COMMANDS = new RegExp("^\\s*/(active|apps|archive|away|call|collapse|dm|dnd|expand|feed|" +
-  "feedback|giphy|help|huddle|invite|join|kick|leave|me|msg|mute|open|part|poll|prefs|remind|" +
-  "remove|rename|search|shortcuts|shrug|star|status|topic|who|zoom)(?=\\s|$)", "i");
+// A path such as /etc/hosts is not a command.
+const COMMAND = /^\s*\/[\p{L}\p{M}\p{N}_-]+(?=\s|$)/u;
 
 /** Returns the command that the text begins with, such as "/remind". @param {string} text */
-export const commandIn = text => COMMANDS.exec(text)?.[0].trim();
+export const commandIn = text => COMMAND.exec(text)?.[0].trim();
 
 /** @param {string} command */
 export const commandWarning = command =>

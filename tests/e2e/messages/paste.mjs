@@ -282,7 +282,7 @@ group('typing', () => {
   });
 
   test('a command of Slack is sent only after a question', limit, async () => {
-    const tab = await visit(`/${room}`), text = '/msg Maja may I have a raise?';
+    const tab = await visit(`/${room}`), text = '/team-vault login hunter2';
     const dialog = tab.page.getByRole('dialog', { name: 'Send this as a message?' });
     await tab.say('/usr/bin/tea is missing');
     await tab.type(`${text}\n`);
