@@ -562,6 +562,8 @@ paths:
         | a number that is too large for 64 bits | read as a string |
         | a repeated key | the last value counts |
 
+        The JSON can be nested 64 levels deep. A text that has over 8 MiB in our markup gets 422.
+
         Once a long text has begun, its rest waits up to 30 s for the rate limit. A web thread holds
         up to 64 MiB of long texts, and answers further ones with 503. After a node's start, a
         message to a room's name waits up to 30 s until the node has read its history.
@@ -581,7 +583,7 @@ paths:
                 blocks: &slackList {type: array, description: In Slack's format, items: {type: object, additionalProperties: true}}
                 attachments: *slackList
                 mrkdwn: {type: boolean, default: true}
-                link_names: {type: boolean, description: A bare @all or group name in an attachment is a mention}
+                link_names: {type: boolean, description: A bare @all or group name is a mention in all of an attachment and not only in its pretext}
                 username: {type: string}
                 channel: {type: string, description: A room's name or key, example: '#ops'}
       responses: &webhookResponses

@@ -180,7 +180,9 @@ static void take_payload(struct webhook *webhook, const struct http_request *req
         if (http_header_get(request, "x-gitea-event").len == 0)
             webhook->post.event.github = http_header_get(request, "x-github-event");
         webhook->post.event.sentry = http_header_get(request, "sentry-hook-resource");
-        post_add(&webhook->post, payload);
+        struct slice source = slack_body_is_json(request->body) ? request->body : slice_of("");
+        if (post_add(&webhook->post, payload))
+            foreign_add_json(&webhook->post.json, payload, source);
         post_send(&webhook->post, on_sent, webhook);
     }
 }

@@ -170,8 +170,10 @@ void json_add_time(struct buf *buf, const char *key, int64_t wall_ms)
 
 /* ---- reading ---- */
 
+enum { LENIENT_DEPTH_MAX = 64 }; /* tools add deep data of their own to an alert */
+
 /* Counts brackets outside strings. jansson checks whether they match. */
-static bool is_too_deep(struct slice text)
+static bool is_too_deep(struct slice text, size_t depth_max)
 {
     size_t depth = 0;
     bool inside_string = false;
@@ -185,7 +187,7 @@ static bool is_too_deep(struct slice text)
             continue;
         }
         if (c == '"') inside_string = true;
-        if ((c == '[' || c == '{') && ++depth > JSON_DEPTH_MAX) return true;
+        if ((c == '[' || c == '{') && ++depth > depth_max) return true;
         if ((c == ']' || c == '}') && depth > 0) depth--;
     }
     return false;
@@ -202,16 +204,17 @@ static void set_memory(void)
     json_set_alloc_funcs(take, mem_free);
 }
 
-static int parse(struct json **out, struct slice text, size_t flags, struct errmsg *errmsg)
+static int parse(struct json **out, struct slice text, size_t flags, size_t depth_max,
+                 struct errmsg *errmsg)
 {
     *out = NULL;
     if (text.len > JSON_TEXT_MAX)
         return errmsg_fail(errmsg, ERR_TOO_LARGE,
                            "the JSON text has %zu bytes; at most %d are allowed", text.len,
                            (int)JSON_TEXT_MAX);
-    if (is_too_deep(text))
+    if (is_too_deep(text, depth_max))
         return errmsg_fail(errmsg, ERR_TOO_LARGE,
-                           "the JSON text is nested more than %d levels deep", (int)JSON_DEPTH_MAX);
+                           "the JSON text is nested more than %zu levels deep", depth_max);
 
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, set_memory);
@@ -229,7 +232,7 @@ static int parse(struct json **out, struct slice text, size_t flags, struct errm
 
 int json_parse(struct json **out, struct slice text, struct errmsg *errmsg)
 {
-    return parse(out, text, JSON_REJECT_DUPLICATES, errmsg);
+    return parse(out, text, JSON_REJECT_DUPLICATES, JSON_DEPTH_MAX, errmsg);
 }
 
 /* Returns the UTF-16 code unit if the text begins with \uXXXX, or else -1. */
@@ -347,7 +350,7 @@ int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errm
     if (slice_starts(text, slice_of("\xef\xbb\xbf"))) text = slice_skip(text, 3);
     while (text.len > 0 && memchr("\0\r\n", text.at[text.len - 1], 3) != NULL)
         text.len--;
-    int err = parse(out, text, 0, errmsg);
+    int err = parse(out, text, 0, LENIENT_DEPTH_MAX, errmsg);
     if (err != ERR_FORMAT) return err;
 
     LOCAL_BUF(utf8, 3 * text.len);
@@ -355,7 +358,7 @@ int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errm
     repair_encoding(&utf8, text);
     for (struct slice rest = buf_slice(&utf8); rest.len > 0;)
         rest = slice_skip(rest, repair_token(&repaired, rest));
-    return parse(out, buf_slice(&repaired), 0, errmsg);
+    return parse(out, buf_slice(&repaired), 0, LENIENT_DEPTH_MAX, errmsg);
 }
 
 void json_free(struct json *json)

@@ -52,7 +52,7 @@ int json_parse(struct json **out, struct slice text, struct errmsg *errmsg);
  * NUL at the end. Keeps the last of duplicate keys, and turns numbers that are too large into
  * strings. In strings it accepts control characters, drops NUL, repairs the encoding
  * (base/repair.h) and replaces half a surrogate pair by U+FFFD. In a string with an invalid escape,
- * only \" and \\ are escapes. */
+ * only \" and \\ are escapes. It allows 64 levels of nesting. */
 int json_parse_lenient(struct json **out, struct slice text, struct errmsg *errmsg);
 void json_free(struct json *json);
 

@@ -3,10 +3,7 @@
 #include "base/text.h"
 #include "chat/markup/parts.h"
 
-enum {
-    FENCE_LINE = 4, /* characters of a fence and its line feed */
-    FENCED_MIN = 32 /* shorter messages have no space for fences */
-};
+enum { FENCE_LINE = 4 }; /* characters of a fence and its line feed */
 
 static size_t first_len(struct slice text, size_t code_points_max)
 {
@@ -55,7 +52,7 @@ struct slice split_next(struct split *split, size_t code_points_max, struct buf 
     while (split->rest.len > 0) {
         bool opens = split->is_in_code;
         size_t max = code_points_max - (opens ? FENCE_LINE : 0), len = first_len(split->rest, max);
-        bool closes = code_points_max >= FENCED_MIN && cuts_code(split, &len);
+        bool closes = code_points_max >= SPLIT_FENCED_MIN && cuts_code(split, &len);
         if (closes) {
             len = first_len(split->rest, max - FENCE_LINE);
             closes = cuts_code(split, &len);

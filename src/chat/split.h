@@ -2,6 +2,8 @@
 #pragma once
 #include "base/buf.h"
 
+enum { SPLIT_FENCED_MIN = 32 }; /* characters; shorter messages have no space for fences */
+
 /* The rest of a text. It begins as `{.rest = text}`, and may be copied. */
 struct split {
     struct slice rest; /* valid UTF-8 */

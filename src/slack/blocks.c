@@ -1,17 +1,15 @@
-/* NOLINTBEGIN(misc-no-recursion): DEPTH_MAX ends it */
+/* NOLINTBEGIN(misc-no-recursion): the JSON parser limits the depth */
 #include "slack/blocks.h"
 
 #include "slack/mrkdwn.h"
 #include "slack/rich_text.h"
-
-enum { DEPTH_MAX = 8 };
 
 static bool has_type(const struct json *json, const char *type)
 {
     return slice_is(json_text(json, "type"), type);
 }
 
-static void add_block(struct slack_text *text, const struct json *block, unsigned depth);
+static void add_block(struct slack_text *text, const struct json *block);
 
 /* The images in a context that has words are icons, which only decorate the words. */
 static bool has_icons(const struct json *block)
@@ -22,8 +20,7 @@ static bool has_icons(const struct json *block)
     return false;
 }
 
-static void add_parts(struct slack_text *text, const struct json *block, const struct json *parts,
-                      unsigned depth)
+static void add_parts(struct slack_text *text, const struct json *block, const struct json *parts)
 {
     bool skips_images = has_icons(block), are_fields = parts == json_get(block, "fields");
     for (size_t i = 0; i < json_count(parts); i++) {
@@ -31,13 +28,13 @@ static void add_parts(struct slack_text *text, const struct json *block, const s
         if (skips_images && has_type(part, "image")) continue;
         if (are_fields) slack_text_end_line(text);
         slack_text_add_blank(text);
-        add_block(text, part, depth + 1);
+        add_block(text, part);
     }
     if (are_fields) slack_text_end_line(text);
 }
 
 /* Adds the texts and addresses inside a block, whatever its type. */
-static void add_any(struct slack_text *text, const struct json *block, unsigned depth)
+static void add_any(struct slack_text *text, const struct json *block)
 {
     static const char *const texts[] = {"title",  "label",    "text",      "description",
                                         "fields", "elements", "accessory", "alt_text"};
@@ -47,9 +44,9 @@ static void add_any(struct slack_text *text, const struct json *block, unsigned 
         if (part == NULL) continue;
         slack_text_add_blank(text);
         if (json_type(part) == JSON_T_ARRAY)
-            add_parts(text, block, part, depth);
+            add_parts(text, block, part);
         else if (json_type(part) == JSON_T_OBJECT)
-            add_block(text, part, depth + 1);
+            add_block(text, part);
         else
             slack_mrkdwn_add(text, slack_text_value(text, block, texts[i]), SLACK_MRKDWN);
     }
@@ -61,13 +58,13 @@ static void add_any(struct slack_text *text, const struct json *block, unsigned 
 }
 
 /* We have no tables, so each row is a line with "|" between its cells. */
-static void add_row(struct slack_text *text, const struct json *cells, unsigned depth)
+static void add_row(struct slack_text *text, const struct json *cells)
 {
     struct buf *out = text->out;
     size_t start = out->len;
     for (size_t i = 0; i < json_count(cells); i++) {
         if (i > 0) buf_add(out, slice_of(" | "));
-        add_block(text, json_at(cells, i), depth + 1);
+        add_block(text, json_at(cells, i));
     }
     for (size_t i = start; i < out->len; i++)
         if (out->at[i] == '\n') out->at[i] = ' ';
@@ -84,14 +81,12 @@ static unsigned syntax_of(const struct json *block, struct slice type)
     return json_to_bool(json_get(block, "emoji"), true) ? SLACK_PLAIN : SLACK_RAW | SLACK_ENTITIES;
 }
 
-static void add_block(struct slack_text *text, const struct json *block, unsigned depth)
+static void add_block(struct slack_text *text, const struct json *block)
 {
-    if (depth == DEPTH_MAX) return;
     if (json_is_string(block)) slack_mrkdwn_add(text, json_slice(block), SLACK_MRKDWN);
     if (json_count(block) == 0) return;
     struct slice type = json_text(block, "type");
     unsigned syntax = syntax_of(block, type);
-    size_t start = text->out->len;
     if (syntax != 0) {
         slack_mrkdwn_add(text, slack_text_value(text, block, "text"), syntax);
     } else if (slice_is(type, "rich_text")) {
@@ -99,12 +94,11 @@ static void add_block(struct slack_text *text, const struct json *block, unsigne
     } else if (slice_is(type, "table")) {
         const struct json *rows = json_get(block, "rows");
         for (size_t i = 0; i < json_count(rows); i++)
-            add_row(text, json_at(rows, i), depth);
+            add_row(text, json_at(rows, i));
     } else if (slice_is(type, "raw_number") && json_get(block, "text") == NULL) {
         slack_mrkdwn_add(text, slack_text_value(text, block, "value"), SLACK_RAW);
     } else {
-        add_any(text, block, depth);
-        if (depth == 0 && slice_is(type, "header")) slack_text_style(text, start, SLACK_BOLD);
+        add_any(text, block);
     }
 }
 
@@ -112,7 +106,10 @@ void slack_blocks_add(struct slack_text *text, const struct json *blocks)
 {
     for (size_t i = 0; i < json_count(blocks); i++) {
         slack_text_end_line(text);
-        add_block(text, json_at(blocks, i), 0);
+        size_t start = text->out->len;
+        add_block(text, json_at(blocks, i));
+        if (text->out->len > start && has_type(json_at(blocks, i), "header"))
+            slack_text_style(text, start, SLACK_BOLD);
     }
 }
 /* NOLINTEND(misc-no-recursion) */

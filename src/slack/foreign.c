@@ -3,18 +3,20 @@
 #include "base/ascii.h"
 #include "base/repair.h"
 #include "base/text.h"
+#include "chat/split.h"
 #include "slack/text.h"
 
 enum { VALUE_MAX = 200 }; /* code points of a title, a name or a comment */
 
-#define CUT_NOTE "(This message was too long, so it was cut.)"
-#define QUOTE    "> " SLACK_JOINER /* the joiner keeps "- " from beginning a list */
-#define WHO      "{sender.login} "
-#define IN       " in {repository.full_name}"
-#define ISSUE    "#{*.number} {*.title}", "comment.html_url|review.html_url|*.html_url"
-#define SUBJECT  "{*.title|*.summary|alert.*.summary|context|ref|member.login|*.name}", "*.html_url"
-#define COMMIT   "{^head_commit.message|after}", "compare"
-#define RUN      "{*.name}: {*.display_title|*.head_branch}", "workflow_run.html_url"
+#define CUT_NOTE  "(This message was too long, so it was cut.)"
+#define FILE_NOTE "(This message was cut. The file has all of it.)"
+#define QUOTE     "> " SLACK_JOINER /* the joiner keeps "- " from beginning a list */
+#define WHO       "{sender.login} "
+#define IN        " in {repository.full_name}"
+#define ISSUE     "#{*.number} {*.title}", "comment.html_url|review.html_url|*.html_url"
+#define SUBJECT   "{*.title|*.summary|alert.*.summary|context|ref|member.login|*.name}", "*.html_url"
+#define COMMIT    "{^head_commit.message|after}", "compare"
+#define RUN       "{*.name}: {*.display_title|*.head_branch}", "workflow_run.html_url"
 
 /* The first row wins whose conditions hold and whose headline has all its values. A condition is
  * "PATH" or "PATH=VALUE VALUE". In a text, "{PATH}" is a value, "{^PATH}" its first line, and
@@ -174,13 +176,15 @@ static bool add_row(struct writer *writer, const struct row *row)
     return true;
 }
 
-/* Some tools repeat their token in the body. */
-static void add_payload(struct buf *out, const struct json *payload)
+void foreign_add_json(struct buf *out, const struct json *payload, struct slice source)
 {
     struct slice key;
     void *walk = NULL;
     if (json_get(payload, "token") == NULL) {
-        json_add_tree(out, payload);
+        if (source.len > 0)
+            buf_add(out, source);
+        else
+            json_add_tree(out, payload);
         return;
     }
     buf_add_char(out, '{');
@@ -194,7 +198,19 @@ static void add_payload(struct buf *out, const struct json *payload)
     buf_add_char(out, '}');
 }
 
-void foreign_add(struct buf *out, const struct json *payload, struct foreign_event event,
+static void cut(struct buf *out, struct slice note, size_t max)
+{
+    buf_truncate(out, text_prefix(buf_slice(out), max > note.len ? max - note.len : 0));
+    buf_add(out, slice_first(note, max));
+}
+
+void foreign_excerpt(struct buf *out, struct slice text, size_t max)
+{
+    buf_add(out, slice_first(text, text_prefix(text, max)));
+    cut(out, slice_of("\n```\n" FILE_NOTE), max);
+}
+
+bool foreign_add(struct buf *out, const struct json *payload, struct foreign_event event,
                  size_t max)
 {
     struct writer writer = {.payload = payload, .event = event};
@@ -203,12 +219,13 @@ void foreign_add(struct buf *out, const struct json *payload, struct foreign_eve
     slack_text_init(&writer.text, out, NULL);
     for (size_t i = 0; i < sizeof rows / sizeof *rows && !is_known; i++)
         is_known = add_row(&writer, &rows[i]);
-    if (!is_known) add_payload(out, payload);
+    if (!is_known) foreign_add_json(out, payload, slice_of(""));
     repair_controls(out, start); /* before the fence, because this can join backticks */
     if (!is_known) slack_text_fence(&writer.text, start);
     slack_text_close(&writer.text);
-    if (text_prefix(buf_slice(out), max) == out->len) return;
-    struct slice note = slice_from(is_known ? "\n" CUT_NOTE : "\n```\n" CUT_NOTE);
-    buf_truncate(out, text_prefix(buf_slice(out), max > note.len ? max - note.len : 0));
-    buf_add(out, slice_first(note, max));
+    if (text_prefix(buf_slice(out), max) == out->len) return false;
+    /* Only code can be split: outside it, a stranger's "@all" could become a mention. */
+    if (!is_known && max >= SPLIT_FENCED_MIN) return true;
+    cut(out, slice_of("\n" CUT_NOTE), max);
+    return false;
 }

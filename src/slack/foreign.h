@@ -7,6 +7,12 @@ struct foreign_event {
     struct slice github, sentry;
 };
 
-/* Appends a text that mentions nobody. All of `out` then has at most `max` code points. */
-void foreign_add(struct buf *out, const struct json *payload, struct foreign_event event,
+/* Appends a text that mentions nobody: an event's summary, or all of unknown JSON as code. Returns
+ * true if that code makes `out` longer than `max` code points. Otherwise `out` fits. */
+bool foreign_add(struct buf *out, const struct json *payload, struct foreign_event event,
                  size_t max);
+/* Fills `out` with the beginning of such a long text, for a message that has the JSON as a file. */
+void foreign_excerpt(struct buf *out, struct slice text, size_t max);
+/* Appends the JSON without its member "token", in which some tools repeat their secret. `source` is
+ * the text that it was parsed from, or empty. If possible, that text is added unchanged. */
+void foreign_add_json(struct buf *out, const struct json *payload, struct slice source);

@@ -24,15 +24,22 @@ static bool add_line(struct slack_text *text, const struct json *json, const cha
     return true;
 }
 
+/* Adds a value as JSON, because a script has put it where Slack's format has another type. */
+static void add_misplaced(struct slack_text *text, const struct json *value)
+{
+    if (json_count(value) == 0 && json_slice(value).len == 0) return;
+    LOCAL_BUF(json, JSON_TEXT_MAX);
+    json_add_tree(&json, value);
+    slack_text_end_line(text);
+    slack_mrkdwn_add(text, buf_slice(&json), SLACK_PLAIN);
+}
+
 /* Adds lines such as "Severity: critical". */
 static void add_pairs(struct slack_text *text, const struct json *pairs, const char *name,
                       const char *colon, const char *value_name)
 {
-    if (json_type(pairs) == JSON_T_OBJECT || json_is_string(pairs)) { /* a script's mistake */
-        LOCAL_BUF(json, JSON_TEXT_MAX);
-        json_add_tree(&json, pairs);
-        slack_text_end_line(text);
-        if (json.len > 2) slack_mrkdwn_add(text, buf_slice(&json), SLACK_PLAIN);
+    if (json_type(pairs) != JSON_T_ARRAY) {
+        add_misplaced(text, pairs);
         return;
     }
     for (size_t i = 0; i < json_count(pairs); i++) {
@@ -51,7 +58,10 @@ static void add_content(struct slack_text *text, const struct json *attachment)
 {
     struct slice link = json_text(attachment, "title_link");
     size_t before = text->out->len;
+    bool is_quoting = text->is_quoting;
+    text->is_quoting = false; /* the pretext is the tool's own sentence */
     add_line(text, attachment, "pretext", SLACK_MRKDWN);
+    text->is_quoting = is_quoting;
     add_line(text, attachment, "author_name", SLACK_MRKDWN | SLACK_QUIET);
     slack_text_end_line(text);
     size_t title = text->out->len;
@@ -158,12 +168,28 @@ static void add_body(struct slack_text *text, const struct json *payload)
     slack_mrkdwn_add(text, words, has_marks ? SLACK_MRKDWN : SLACK_PLAIN | SLACK_REFERENCES);
 }
 
-/* Slack also takes the members of one attachment at the top of a webhook's payload. */
+/* Slack also takes the members of one attachment at the top of a webhook's payload. Other JSON,
+ * such as a log record, may have `fields` too, and must not lose its other members. */
 static bool is_attachment(const struct json *payload)
 {
-    return json_get(payload, "blocks") == NULL &&
-           (json_count(json_get(payload, "fields")) > 0 || json_text(payload, "pretext").len > 0 ||
-            (json_text(payload, "color").len > 0 && json_text(payload, "text").len > 0));
+    const struct json *fields = json_get(payload, "fields");
+    if (json_get(payload, "blocks") != NULL) return false;
+    if (json_text(payload, "pretext").len > 0) return true;
+    if (json_text(payload, "text").len > 0)
+        return json_count(fields) > 0 || json_text(payload, "color").len > 0;
+    if (json_count(json_get(payload, "attachments")) > 0) return json_count(fields) > 0;
+    return json_get(json_at(fields, 0), "title") != NULL;
+}
+
+/* Adds the payload's lists if they are objects or strings. */
+static void add_misplaced_lists(struct slack_text *text, const struct json *payload)
+{
+    static const char *const names[] = {"blocks", "attachments"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        const struct json *list = json_get(payload, names[i]);
+        if (json_type(list) != JSON_T_ARRAY && !slice_is(json_slice(list), "[]"))
+            add_misplaced(text, list);
+    }
 }
 
 /* Tools pass on strangers' words in attachments, such as a comment on an issue. An attachment that
@@ -190,6 +216,8 @@ void slack_add(struct buf *out, const struct json *payload, const struct slack_o
     text.is_quoting = has_quoting_attachments(&text, payload);
     for (size_t i = 0; i < json_count(attachments); i++)
         add_attachment(&text, json_at(attachments, i));
+    /* A payload without a text is not in Slack's format, and the caller shows all of it. */
+    if (out->len > before && !text.options.is_export) add_misplaced_lists(&text, payload);
     slack_text_close(&text);
     repair_controls(out, before);
     while (out->len > before && strchr(" \n", out->at[out->len - 1]) != NULL)

@@ -29,8 +29,10 @@ static void summarize(const struct json *payload, size_t max)
 {
     struct foreign_event event = {json_text(payload, "github"), json_text(payload, "sentry")};
     LOCAL_BUF(out, JSON_TEXT_MAX);
-    foreign_add(&out, payload, event, max);
-    struct slice text = buf_slice(&out);
+    LOCAL_BUF(excerpt, JSON_TEXT_MAX);
+    bool is_long = foreign_add(&out, payload, event, max);
+    if (is_long) foreign_excerpt(&excerpt, buf_slice(&out), max);
+    struct slice text = buf_slice(is_long ? &excerpt : &out);
     if (!text_valid(text) || text_has_controls(text) || text_code_points(text) > max) abort();
 }
 

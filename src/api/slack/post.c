@@ -1,6 +1,7 @@
 #include "api/slack/post.h"
 
 #include "actions/actions.h"
+#include "api/files/upload_bytes.h"
 #include "api/slack/channel.h"
 #include "base/clock.h"
 #include "base/json.h"
@@ -27,6 +28,8 @@ void post_init(struct post *post, const struct request_context *ctx)
     buf_init(&post->room, ROOM_MAX);
     buf_init(&post->text, JSON_TEXT_MAX);
     buf_init(&post->files, FILE_LIST_MAX);
+    buf_init(&post->json, JSON_TEXT_MAX);
+    buf_init(&post->excerpt, CHAT_TEXT_MAX);
     buf_init(&post->part, CHAT_TEXT_MAX);
 }
 
@@ -34,6 +37,8 @@ void post_close(struct post *post)
 {
     post->thread->hooks_held -= post->held;
     buf_close(&post->part);
+    buf_close(&post->excerpt);
+    buf_close(&post->json);
     buf_close(&post->files);
     buf_close(&post->text);
     buf_close(&post->room);
@@ -114,7 +119,7 @@ static void add_name(struct post *post, struct slice name)
         buf_printf(&post->text, "**%.*s**\n", (int)clean.len, clean.at);
 }
 
-void post_add(struct post *post, const struct json *payload)
+bool post_add(struct post *post, const struct json *payload)
 {
     struct slack_options options = {
         .owner = post, .add_user = add_user, .add_room = add_room, .may_be_group = may_be_group};
@@ -122,9 +127,9 @@ void post_add(struct post *post, const struct json *payload)
     add_name(post, json_text(payload, "username"));
     size_t named = post->text.len;
     slack_add(&post->text, payload, &options);
-    if (post->text.len > named) return;
+    if (post->text.len > named) return false;
     buf_truncate(&post->text, start); /* in other JSON, `username` may be a stranger's */
-    foreign_add(&post->text, payload, post->event, post->thread->config->chat.message_max);
+    return foreign_add(&post->text, payload, post->event, post->thread->config->chat.message_max);
 }
 
 void post_add_words(struct post *post, struct slice words, unsigned syntax)
@@ -151,6 +156,14 @@ static bool may_wait(const struct post *post, const struct outcome *outcome)
            clock_ms() + outcome->wait_ms < post->deadline_ms;
 }
 
+/* Could the message succeed without its file? A disk may fill up or fail after the upload. */
+static bool may_drop_file(const struct post *post, const struct outcome *outcome)
+{
+    return post->excerpt.len > 0 &&
+           (outcome->rejection == CHAT_FILES_FULL || outcome->rejection == CHAT_UPLOAD_GONE ||
+            outcome->status == 503);
+}
+
 static void keep_first(struct post *post, const struct command *command,
                        const struct outcome *outcome)
 {
@@ -173,6 +186,11 @@ static void on_outcome(void *owner, const struct command *command, const struct 
         send_next(post);
     } else if (may_wait(post, outcome)) {
         background_later(post->thread->background, outcome->wait_ms, send_next, post);
+    } else if (may_drop_file(post, outcome)) {
+        buf_reset(&post->files);
+        buf_reset(&post->excerpt);
+        post->unsent.rest = buf_slice(&post->text);
+        send_next(post);
     } else if (post->may_leave_thread && post->parent != 0 && !outcome_may_pass(outcome)) {
         post->parent = 0;
         send_next(post);
@@ -218,11 +236,32 @@ static void send_next(void *owner)
     submit(post->thread, &post->bot, NULL, &submission);
 }
 
+static void on_uploaded(void *owner, const struct file_info *file)
+{
+    struct post *post = owner;
+    if (file != NULL) {
+        file_list_add(&post->files, file);
+        foreign_excerpt(&post->excerpt, buf_slice(&post->text),
+                        post->thread->config->chat.message_max);
+        post->unsent.rest = buf_slice(&post->excerpt);
+    }
+    send_next(post);
+}
+
+static void send_first(struct post *post)
+{
+    if (post->json.len > 0)
+        upload_bytes(post->thread, &post->bot, slice_of("webhook.json"), buf_slice(&post->json),
+                     on_uploaded, post);
+    else
+        send_next(post);
+}
+
 static void on_opened(const struct task *task)
 {
     struct post *post = task->owner;
     if (task->outcome.status == 0)
-        send_next(post);
+        send_first(post);
     else
         post->done(post->owner, &task->outcome);
 }
@@ -232,16 +271,20 @@ void post_send(struct post *post, void (*done)(void *, const struct outcome *), 
 {
     post->done = done;
     post->owner = owner;
-    if (post->text.len > CHAT_TEXT_MAX) post->held = post->text.len;
+    if (post->text.len > CHAT_TEXT_MAX || post->json.len > 0)
+        post->held = post->text.len + post->json.len;
     post->thread->hooks_held += post->held;
     post->unsent.rest = buf_slice(&post->text);
-    if (post->held > 0 && post->thread->hooks_held > HOOKS_HELD_MAX) {
+    if (post->text.overflowed) {
+        struct outcome too_long = outcome_rejected(CHAT_TEXT_TOO_LONG);
+        done(owner, &too_long);
+    } else if (post->held > 0 && post->thread->hooks_held > HOOKS_HELD_MAX) {
         struct outcome busy = outcome_rejected(CHAT_BUSY);
         done(owner, &busy);
     } else if (post->partner[0] != '\0') {
         struct deed deed = {.action = &action_open_direct, .target = slice_from(post->partner)};
         tasks_run(post->thread, &post->bot, &deed, on_opened, post);
     } else {
-        send_next(post);
+        send_first(post);
     }
 }

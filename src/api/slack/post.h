@@ -32,10 +32,14 @@ struct post {
     bool may_leave_thread;       /* if the thread takes no reply, the text goes to the room */
     uint64_t replaced; /* number of a first message to update, or 0. Without a text it is removed */
     struct foreign_event event; /* from a webhook's headers; read only by post_add */
+    /* Empty, or the long JSON that `text` shows. It is sent as a file, with an excerpt of the text.
+     * If the chat does not take the file, the whole text is sent instead. */
+    struct buf json;
 
     /* ---- private ---- */
     struct split unsent, after; /* from the message on its way, and after it */
     struct buf part;            /* for split_next */
+    struct buf excerpt;         /* empty unless `json` is being sent as a file */
     struct outcome first;       /* of the first message */
     struct command_id first_id;
     uint32_t place;       /* of the message on its way; 0 = the first */
@@ -51,9 +55,9 @@ void post_init(struct post *post, const struct request_context *ctx);
 void post_close(struct post *post);
 /* Reads a stored message of the room. Its slices are invalid. Returns false if it is missing. */
 bool post_read(const struct post *post, uint64_t number, struct event *head);
-/* Appends the payload's text, after the name that the tool gives itself. A payload without a text
- * becomes exactly one message. */
-void post_add(struct post *post, const struct json *payload);
+/* Appends the payload's text, after the name that the tool gives itself. Returns true if the
+ * payload has no text, and its JSON is too long for one message. */
+bool post_add(struct post *post, const struct json *payload);
 /* Appends a bare string. `syntax` is a set of enum slack_syntax (slack/mrkdwn.h). */
 void post_add_words(struct post *post, struct slice words, unsigned syntax);
 /* Calls `done`, now or later: with the first message's outcome if all were accepted, otherwise

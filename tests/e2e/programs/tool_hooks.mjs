@@ -1,19 +1,22 @@
 // The webhooks of GitHub and Sentry, and other JSON without a text, become one message each.
+// Long or unusual JSON arrives whole.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { download, PIECE, upload } from '../../lib/files.mjs';
 import { post } from '../../lib/http.mjs';
-import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { addPerson, Guest, must, operate, startTeam } from '../../lib/team.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 let cluster, node, kari, token;
 
 before(async () => {
-  cluster = await startTeam({ nodes: 1 });
+  cluster = await startTeam({ options: ['--files-min-free', '0'] });
   [node] = cluster.nodes;
   kari = await addPerson(cluster, 'kari', { role: 'admin' });
   ({ token } = await must(node, 'POST /api/bots', kari, { name: 'tools' }));
   for (const name of ['dev', 'quiet']) await must(node, 'POST /api/rooms', kari, { name });
+  await upload(node, 'first.txt', Buffer.from('a'), { token: kari }); // waits until files work
 }, limit);
 after(() => cluster?.down(), limit);
 
@@ -24,7 +27,7 @@ const messages = async room =>
 /* Resolves to the text of the one message that the payload makes. */
 async function hook(payload, headers = {}, room = 'dev') {
   const earlier = (await messages(room)).length;
-  const json = JSON.stringify(payload);
+  const json = typeof payload === 'string' ? payload : JSON.stringify(payload);
   const body = headers['content-type'] ? String(new URLSearchParams({ payload: json })) : json;
   const { status, text } = await post(`${node.url}/api/hooks/${room}/${token}`, body, {
     'content-type': 'application/json',
@@ -215,6 +218,77 @@ test('look-alikes keep their content, and a text wins', limit, async () => {
 test('other JSON is one message, which says if it was cut', limit, async () => {
   const fits = '茶'.repeat(4000 - '```\n[""]\n```'.length);
   assert.equal(await hook([fits]), `\`\`\`\n["${fits}"]\n\`\`\``);
-  assert.match(await hook([`${fits}茶`]), /^```\n\["茶{3900,}\n```\n\(.* it was cut\.\)$/);
+  assert.match(await hook([`${fits}茶`]), /^```\n\["茶{3900,}\n```\n\(.* was cut\. The file .*\)$/);
   assert.equal(await hook({ token: 'secret', text: '' }), '```\n{"text":""}\n```');
+});
+
+test('long JSON arrives whole as a file, but without its token', limit, async () => {
+  const { room } = await must(node, 'POST /api/rooms', kari, { name: 'builds', private: true });
+  await must(node, `PUT /api/rooms/${room}/members/tools`, kari);
+  const fileOf = async (payload, headers) => {
+    await hook(payload, headers, room);
+    const { files = [] } = (await messages(room)).at(-1);
+    assert.deepEqual(
+      files.map(file => file.name),
+      ['webhook.json'],
+    );
+    return String((await download(node, files[0].url, { token: kari })).bytes);
+  };
+  for (const size of [10_000, PIECE + 1, 2 * PIECE]) {
+    const end = '",\n "result": "FAILED"}';
+    const body = '{"load": 0.10, "log": "'.padEnd(size - end.length, 'x') + end;
+    assert.ok((await fileOf(body)) === body, `${size} bytes`);
+  }
+  const build = { log: 'x'.repeat(10_000), result: 'FAILED' };
+  const form = { 'content-type': 'application/x-www-form-urlencoded' };
+  assert.equal(await fileOf(build, form), JSON.stringify(build));
+  assert.equal(await fileOf({ token, ...build }), JSON.stringify(build));
+});
+
+for (const [cause, ...options] of [
+  ['files are off', '--files-max-size', '0'],
+  ['the disk is short', '--files-min-free', '15TiB'],
+])
+  test(`long JSON arrives as several messages if ${cause}`, limit, async t => {
+    const own = await startTeam({ options });
+    t.after(() => own.down());
+    const bot = await operate(own, 'POST /api/bots', { name: 'tools', read: true });
+    const body = JSON.stringify({ log: ' @all'.repeat(2000), result: 'FAILED' });
+    const [one] = own.nodes;
+    assert.equal((await post(`${one.url}/api/hooks/lobby/${bot.token}`, body)).text, 'ok');
+    const code = async () =>
+      (await must(one, 'GET /api/rooms/lobby/messages', bot.token)).messages
+        .map(({ text }) => /^```\n(.*)\n```$/.exec(text)?.[1])
+        .join('');
+    await becomes(code, body);
+  });
+
+test("an attachment's pretext mentions everybody, and its text does not", limit, async () => {
+  await hook({ attachments: [{ pretext: '@channel down', text: 'cc @channel' }] });
+  assert.equal((await messages('dev')).at(-1).text, '@channel down\ncc @\u2060channel');
+});
+
+test('a body can have 64 levels', limit, async () => {
+  const nested = levels => `{"text":"deep","a":${'['.repeat(levels - 1)}${']'.repeat(levels - 1)}}`;
+  assert.equal(await hook(nested(64)), 'deep');
+  const { status, text } = await post(`${node.url}/api/hooks/dev/${token}`, nested(65));
+  assert.equal(status, 400);
+  assert.match(text, /more than 64 levels/);
+});
+
+for (const [what, payload] of Object.entries({
+  'a deep block': `{"blocks":["a",${'{"text":'.repeat(12)}"FAILED"${'}'.repeat(12)}]}`,
+  'an attachment outside a list': { text: 'a', attachments: { text: 'FAILED' } },
+  'a list of blocks in a string': { text: 'a', blocks: '[{"text":"FAILED"}]' },
+  'a log record with fields': { fields: { host: 'db1' }, result: 'FAILED' },
+}))
+  test(`${what} is not dropped`, limit, async () => assert.match(await hook(payload), /FAILED/));
+
+test('a text that outgrows its buffer is refused, and not cut', limit, async () => {
+  // Each line gets 18 blanks.
+  const item = { elements: [{ type: 'text', text: 'LINES' }] };
+  const list = { type: 'rich_text_list', indent: 8, elements: [item] };
+  const json = JSON.stringify({ blocks: [{ type: 'rich_text', elements: [list] }] });
+  const body = json.replace('LINES', `a${'\n'.repeat(450_000)}FAILED`);
+  assert.equal((await post(`${node.url}/api/hooks/dev/${token}`, body)).status, 422);
 });
