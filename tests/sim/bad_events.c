@@ -47,7 +47,7 @@ bool bad_events_flip(struct computer *victim, uint64_t number)
     data_dir_path(&victim->dir, "history/data.mdb", path, sizeof path);
     flip_in_file(path, shared_slice(bytes), draw(&simulation->schedule, 8 * bytes->len));
     shared_unref(bytes);
-    victim->last_bad_event = number;
+    ledger_bad_event(simulation, number);
     simulation->losses++;
     simulation->has_bad_events = victim->had_bad_event = victim->is_odd = true;
     return true;
@@ -83,38 +83,59 @@ void bad_events_strike(struct computer *victim)
     computer_start(victim);
 }
 
-static bool has_copy(struct simulation *simulation, uint64_t number)
+enum stored { ABSENT, DAMAGED, PLACEHOLDER, SOUND };
+
+static enum stored look_at_disk(const struct computer *computer, uint64_t number)
+{
+    struct event_reader *reader;
+    struct event_meta meta;
+    struct event event;
+    enum stored stored = ABSENT;
+    struct event_store *store = remains_open(computer);
+    if (store == NULL) return ABSENT;
+    if (event_reader_once(&reader, store, &meta) == 0 && number <= meta.number) {
+        stored = DAMAGED;
+        if (event_reader_get(reader, number, &event, NULL) == 0)
+            stored = event.is_unreadable ? PLACEHOLDER : SOUND;
+    }
+    event_reader_close(reader);
+    event_store_close(store);
+    return stored;
+}
+
+bool bad_events_are_on_disk(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    for (size_t i = 0; ledger != NULL && i < ledger->bad_events_count; i++)
+        if (look_at_disk(computer, ledger->bad_events[i]) == DAMAGED) return true;
+    return false;
+}
+
+/* A voter that is merely off still has its copy. */
+static bool has_copy(const struct simulation *simulation, uint64_t number)
 {
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
-        struct shared *bytes = computer->is_member ? read_event(computer, number) : NULL;
-        if (bytes == NULL) continue;
-        shared_unref(bytes);
-        return true;
+        if (computer->is_member && ledger_may_use_data(computer) &&
+            look_at_disk(computer, number) == SOUND)
+            return true;
     }
     return false;
 }
 
 bool bad_events_is_destroyed(struct simulation *simulation, uint64_t number)
 {
-    for (unsigned i = 0; i < simulation->count; i++) {
-        const struct computer *computer = &simulation->computers[i];
-        if (computer->had_bad_event && !computer->is_clone && number <= computer->durable)
-            return !has_copy(simulation, number);
-    }
+    const struct ledger *ledger = simulation->ledger;
+    for (size_t i = 0; ledger != NULL && i < ledger->bad_events_count; i++)
+        if (ledger->bad_events[i] == number) return !has_copy(simulation, number);
     return false;
 }
 
 bool bad_events_lack_a_copy(struct simulation *simulation)
 {
-    for (unsigned i = 0; i < simulation->count; i++) {
-        const struct computer *computer = &simulation->computers[i];
-        if (!computer->had_bad_event || computer->is_clone) continue;
-        uint64_t struck = computer->last_bad_event;
-        if (struck != 0 && !has_copy(simulation, struck)) return true;
-        for (uint64_t number = 1; number <= computer->durable; number++)
-            if (!has_copy(simulation, number)) return true;
-    }
+    const struct ledger *ledger = simulation->ledger;
+    for (size_t i = 0; i < ledger->bad_events_count; i++)
+        if (!has_copy(simulation, ledger->bad_events[i])) return true;
     return false;
 }
 

@@ -6,7 +6,9 @@
 bool bad_events_flip(struct computer *victim, uint64_t number);
 /* The random fault. */
 void bad_events_strike(struct computer *victim);
-/* Is this event damaged on every voter that has it? */
+/* Does this computer's disk have an event that a fault has damaged? A placeholder is not one. */
+bool bad_events_are_on_disk(const struct computer *computer);
+/* Has a fault damaged this event, and does no voter with usable data have a sound copy? */
 bool bad_events_is_destroyed(struct simulation *simulation, uint64_t number);
 /* Is there such an event? */
 bool bad_events_lack_a_copy(struct simulation *simulation);

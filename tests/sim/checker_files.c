@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include <utlist.h>
 
@@ -127,6 +128,34 @@ void check_files_event(struct simulation *simulation, const struct event *event)
     }
 }
 
+static bool is_needed(const struct known_file *file)
+{
+    return file->number != 0 && !file->is_removed;
+}
+
+static void note_copy(struct known_file *file, const struct computer *computer)
+{
+    file->kept &= ~(1u << computer->place);
+    if (is_needed(file) && known_file_is_durable(file, computer))
+        file->kept |= 1u << computer->place;
+}
+
+void check_files_note(const struct computer *computer)
+{
+    for (struct known_file *file = computer->simulation->files; file != NULL; file = file->next)
+        note_copy(file, computer);
+}
+
+void check_files_kept(const struct computer *computer)
+{
+    char path[FILE_PATH_SIZE];
+    for (struct known_file *file = computer->simulation->files; file != NULL; file = file->next) {
+        if (!is_needed(file) || (file->kept & 1u << computer->place) == 0) continue;
+        known_file_path(path, file, computer);
+        if (access(path, F_OK) != 0) complain(computer, "FILE_DELETED", file);
+    }
+}
+
 static bool is_at_a_voter(const struct simulation *simulation, const struct known_file *file,
                           const struct computer *except)
 {
@@ -171,6 +200,8 @@ void check_files_acknowledged(const struct computer *computer, uint64_t number)
         if (file->number != number || file->is_acknowledged || file->is_removed) continue;
         size_t voters = 0, holders = 0;
         file->is_acknowledged = true;
+        for (unsigned i = 0; i < simulation->count; i++)
+            note_copy(file, &simulation->computers[i]);
         simulation->file_facts[FILES_ACKNOWLEDGED]++;
         simulation->file_facts[FILES_LARGE] += file->info.size > FILE_PIECE;
         node_status(computer->node, &status);
@@ -267,11 +298,6 @@ static void on_read(struct file_request *request)
     check_files_result(reading->computer, reading->file, request);
     shared_unref(request->bytes);
     mem_free(reading);
-}
-
-static bool is_needed(const struct known_file *file)
-{
-    return file->number != 0 && !file->is_removed;
 }
 
 /* Have people destroyed its last copy? */

@@ -3,6 +3,7 @@
  *
  *   FILE_NOT_DURABLE   at its first acknowledgement, no majority of the voters has synced it
  *   FILE_LEFT_BEHIND   a leader allows a change after which no majority of the voters has it
+ *   FILE_DELETED       a node deletes its copy, although the message was not removed
  *   FILE_DIFFERS       a node returns other bytes, or another digest
  *   FILE_LOST          a node says that nobody has it, or at the end a member lacks it
  *   FILE_LOSS_UNTOLD   people destroyed its last copy, and at the end a member does not report it
@@ -20,6 +21,7 @@ struct known_file {
     bool is_acknowledged, is_removed;
     bool was_last_wiped; /* a directory was replaced when no other voter had the file */
     unsigned wiped;      /* a bit for each computer whose directory was replaced since the upload */
+    unsigned kept;       /* a bit for each computer whose process is known to have had it */
 };
 
 /* The upload began at `began_ms`, by some wall clock. */
@@ -37,6 +39,9 @@ bool known_file_is_durable(const struct known_file *file, const struct computer 
 void check_files_event(struct simulation *simulation, const struct event *event);
 /* The computer acknowledges the event with this number. */
 void check_files_acknowledged(const struct computer *computer, uint64_t number);
+/* For remains.h: notes the files on the computer's disk, and checks that they are still there. */
+void check_files_note(const struct computer *computer);
+void check_files_kept(const struct computer *computer);
 /* The computer's directory is about to be replaced. */
 void check_files_wiped(const struct computer *computer);
 /* A FILE_READ or FILE_APPEND has ended at the computer. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "bad_events.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "checker_files.h"
@@ -386,6 +387,7 @@ static void start(void *argument)
         snprintf(computer->file_disk.dir, sizeof computer->file_disk.dir, "%s/files",
                  computer->path);
     open_directory(computer);
+    remains_check(computer);
     open_store(computer, &meta);
     computer->markers = markers_new();
     if (computer->joins) write_join_line(computer);
@@ -457,6 +459,7 @@ static void clean_up(struct computer *computer, bool is_killed, bool is_power_lo
 {
     struct simulation *simulation = computer->simulation;
     struct errmsg errmsg;
+    remains_check(computer);
     /* The store may have been writing. A process that ended itself may hold its lock. */
     bool was_written = is_killed && computer->is_storing && !computer->is_store_stuck &&
                        draw_chance(&simulation->schedule, 50);
@@ -483,9 +486,12 @@ static void check_exit(const struct computer *computer)
 {
     struct simulation *simulation = computer->simulation;
     bool is_removed = strstr(computer->last_words, "was removed from") != NULL;
-    bool is_right = computer->exit_code < 3 || computer->exit_code == OUT_OF_MEMORY ||
+    bool is_right = computer->exit_code <= 0 ||
+                    (computer->exit_code < 3 && ledger_may_fail(computer)) ||
+                    computer->exit_code == OUT_OF_MEMORY ||
                     (computer->exit_code == 3 && (computer->is_odd || is_removed));
     if (is_right || simulation->complaint[0] != '\0') return;
+    if (computer->exit_code == 3) ledger_blame_leader(simulation);
     snprintf(simulation->complaint, sizeof simulation->complaint, "%s exits %d: %s", computer->name,
              computer->exit_code, computer->last_words);
 }
@@ -494,7 +500,7 @@ static void on_ended(struct process *process, int exit_code, const char *error_m
 {
     struct computer *computer = computer_of(process);
     bool gives_up = exit_code == 3 || computer->dir.rejoin.step == REJOIN_ASKS;
-    if (gives_up && (process->has_faulty_files || computer->had_bad_event))
+    if (gives_up && (process->has_faulty_files || bad_events_are_on_disk(computer)))
         computer_lose_data(computer);
     if (exit_code == RESTARTS) {
         computer->restarts++;
@@ -555,6 +561,7 @@ bool computer_start(struct computer *computer)
     computer->dir.lock_fd = -1;
     snprintf(computer->boot_id, sizeof computer->boot_id, "%016x%016x", computer->place + 1,
              computer->boots);
+    remains_note(computer);
     process_begin(&computer->process);
     process_run(&computer->process, start, computer);
     return computer->process.is_running;

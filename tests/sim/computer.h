@@ -35,9 +35,8 @@ struct computer {
     bool is_clone;      /* it has another computer's name, and nobody tends it */
     bool has_moved;     /* some member, or its own disk, may not know its new address yet */
     bool had_bad_event; /* at any time, so its images may have one, too */
-    uint64_t last_bad_event; /* its number, which stays known when the store no longer opens */
-    bool is_odd;             /* somebody has touched its directory */
-    int exit_code;           /* of the last process: -1 if it was killed */
+    bool is_odd;        /* somebody has touched its directory */
+    int exit_code;      /* of the last process: -1 if it was killed */
     char last_words[1024];
     int64_t date_wrong_ms; /* the part of process.clock_wrong_ms that dates.c has added */
 

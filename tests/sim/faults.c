@@ -290,6 +290,7 @@ void faults_try_outlook(struct simulation *simulation)
     while (!somebody_is_ready(simulation) && simulation->schedule.now_ms < until_ms)
         simulation_run(simulation, 100);
     if (somebody_is_ready(simulation)) return;
+    ledger_blame_leader(simulation);
     simulation_complain(simulation, "%s said that any %zu may fail, but now nobody leads",
                         progress->name, may_fail);
 }

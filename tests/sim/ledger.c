@@ -9,7 +9,8 @@
 #include "simulation.h"
 
 enum {
-    MEET_MS = 2500,      /* until two nodes that can reach each other have heard each other */
+    MEET_MS = 2500,  /* until two nodes that can reach each other have heard each other */
+    ASKED_MS = 1800, /* until a member whose calls are refused at once asks a node that starts */
     ONLY_VOTER_MS = 2000 /* an only voter waits this long to be asked */
 };
 
@@ -26,6 +27,8 @@ void ledger_close(struct ledger *ledger)
     mem_free(ledger->terms);
     mem_free(ledger->lines);
     mem_free(ledger->indexes);
+    mem_free(ledger->admitted);
+    mem_free(ledger->bad_events);
 }
 
 void ledger_new_cluster(struct simulation *simulation)
@@ -33,8 +36,12 @@ void ledger_new_cluster(struct simulation *simulation)
     struct ledger *ledger = simulation->ledger;
     if (ledger == NULL) return;
     mem_free(ledger->terms);
-    *ledger = (struct ledger){
-        .lines = ledger->lines, .indexes = ledger->indexes, .events = ledger->events};
+    mem_free(ledger->admitted);
+    *ledger = (struct ledger){.bad_events = ledger->bad_events,
+                              .bad_events_count = ledger->bad_events_count,
+                              .lines = ledger->lines,
+                              .indexes = ledger->indexes,
+                              .events = ledger->events};
     for (uint64_t i = 0; i < ledger->events; i++)
         ledger->indexes[i] = 1;
 }
@@ -88,6 +95,25 @@ static size_t list_voters(const struct raft_configuration *list, raft_id voters[
     return count;
 }
 
+/* A committed entry was on a majority of the disks, or on half of them during a change of the
+ * members. So faults can destroy it only by striking that many. */
+static void check_copies(struct simulation *simulation, uint64_t index)
+{
+    const struct ledger *ledger = simulation->ledger;
+    size_t copies = 0;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *computer = &simulation->computers[i];
+        const struct machine *machine = &ledger->machines[i];
+        raft_index lost = is_usable(computer) ? machine->forgotten : machine->longest;
+        copies += lost >= index || ledger_held(computer) >= index;
+    }
+    if (2 * copies >= ledger->voters_count) return;
+    ledger_blame_leader(simulation);
+    simulation_complain(simulation,
+                        "NOT_DURABLE: the committed entry %" PRIu64 " was on only %zu of %zu disks",
+                        index, copies, ledger->voters_count);
+}
+
 void ledger_lost(struct computer *computer)
 {
     struct simulation *simulation = computer->simulation;
@@ -102,16 +128,88 @@ void ledger_lost(struct computer *computer)
     trace(&simulation->schedule,
           "ledger: %s has entry %" PRIu64 ", the best voter %" PRIu64 ", of %" PRIu64,
           computer->name, ledger_held(computer), kept, ledger->committed);
+    struct machine *machine = &ledger->machines[computer->place];
+    machine->forgotten = machine->longest;
+    machine->is_outdated = true;
+    if (ledger->lost_from != 0) check_copies(simulation, ledger->committed);
+}
+
+void ledger_bad_event(struct simulation *simulation, uint64_t number)
+{
+    struct ledger *ledger = simulation->ledger;
+    if (ledger == NULL) return;
+    ledger->bad_events =
+        outside_grow(ledger->bad_events, (ledger->bad_events_count + 1) * sizeof number);
+    ledger->bad_events[ledger->bad_events_count++] = number;
+}
+
+bool ledger_is_outdated(const struct computer *computer)
+{
+    return computer->is_odd && computer->simulation->ledger->machines[computer->place].is_outdated;
+}
+
+/* Without cluster.heal or at a new address, a node refuses an older disk. */
+bool ledger_may_use_data(const struct computer *computer)
+{
+    bool may_refuse = !computer->simulation->may_heal || computer->has_moved;
+    bool has_refused = !computer->process.is_running && computer->exit_code == 3;
+    return is_usable(computer) && !(has_refused && may_refuse && ledger_is_outdated(computer));
+}
+
+static bool is_troubled(const struct computer *computer)
+{
+    bool has_wrong_peers = computer->peers[0] != '\0';
+    return has_wrong_peers || computer->simulation->is_rough ||
+           computer->free_bytes < DISK_FREE_MIN;
+}
+
+bool ledger_may_fail(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    if (ledger == NULL || is_troubled(computer) || bad_events_are_on_disk(computer)) return true;
+    const struct machine *machine = &ledger->machines[computer->place];
+    return machine->was_troubled && machine->life == computer->process.life;
 }
 
 /* ---- older disks ---- */
+
+static struct disk_mark mark_of(const struct disk_log *log)
+{
+    return (struct disk_mark){.term = log->term,
+                              .vote = log->vote,
+                              .last = log->count == 0 ? log->snapshot.index : disk_log_last(log),
+                              .last_term = log->count == 0 ? 0 : log->entries[log->count - 1].term};
+}
+
+static bool may_a_stand_by_know(const struct computer *older)
+{
+    const struct simulation *simulation = older->simulation;
+    struct disk_mark own = mark_of(&older->disk.log);
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        if (other == older || is_voter(other)) continue;
+        struct disk_mark mark = mark_of(&other->disk.log);
+        if (simulation->ledger->machines[i].ran_until > ledger_held(older) ||
+            mark.last > own.last || mark.term > own.term)
+            return true;
+    }
+    return false;
+}
 
 void ledger_put_back(struct computer *computer)
 {
     struct ledger *ledger = computer->simulation->ledger;
     if (ledger == NULL) return;
-    ledger->lapses[computer->place] = (struct lapse){
-        .is_open = true, .is_image = computer->copy.is_image, .committed = ledger->committed};
+    struct lapse *lapse = &ledger->lapses[computer->place];
+    /* What the node did with an earlier image may still lead to a loss. */
+    bool has_taken_part = lapse->is_open && lapse->has_taken_part;
+    *lapse = (struct lapse){.is_open = true,
+                            .is_image = computer->copy.is_image,
+                            .is_whole = ledger_held(computer) >= ledger->committed,
+                            .has_taken_part = has_taken_part,
+                            .may_be_known = may_a_stand_by_know(computer),
+                            .mark = mark_of(&computer->disk.log),
+                            .committed = ledger->committed};
     ledger_lost(computer);
 }
 
@@ -120,12 +218,62 @@ static bool is_good(const struct line *line)
     return !line->is_cut && line->loss_percent == 0 && line->jitter_ms < HEARTBEAT_MS;
 }
 
-static bool can_meet(const struct computer *one, const struct computer *other)
+static bool are_connected(const struct computer *one, const struct computer *other)
 {
     const struct network *network = &one->simulation->network;
-    return one != other && raft_of(other) != NULL && !other->process.is_paused && is_voter(other) &&
-           is_good(&network->lines[one->place][other->place]) &&
+    return is_good(&network->lines[one->place][other->place]) &&
            is_good(&network->lines[other->place][one->place]);
+}
+
+static bool can_meet(const struct computer *one, const struct computer *other)
+{
+    return one != other && raft_of(other) != NULL && !other->process.is_paused && is_voter(other) &&
+           are_connected(one, other);
+}
+
+/* An only voter calls nobody, so the witness must know its address. A call that began on a bad line
+ * may hang, and delay the next one. */
+static bool has_met(const struct computer *computer, const struct computer *witness)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    const struct lapse *lapse = &ledger->lapses[computer->place];
+    uint64_t now_ms = computer->simulation->schedule.now_ms;
+    uint64_t reached_for_ms = now_ms - lapse->reached_ms[witness->place];
+    if (!lapse->is_only_voter) return reached_for_ms >= MEET_MS;
+    const struct neighbour *known = heartbeats_named(&witness->node->heartbeats, computer->name);
+    uint64_t good_for_ms = now_ms - ledger->machines[witness->place].bad_line_ms[computer->place];
+    return !computer->is_clone && known != NULL && strcmp(known->address, computer->address) == 0 &&
+           reached_for_ms >= ASKED_MS && good_for_ms >= LINK_DEADLINE_MS + ASKED_MS;
+}
+
+static void follow_machine(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    struct machine *machines = simulation->ledger->machines, *own = &machines[computer->place];
+    if (own->life != computer->process.life) {
+        own->life = computer->process.life;
+        own->started_ms = simulation->schedule.now_ms;
+        own->was_troubled = false;
+    }
+    own->ran_until = simulation->ledger->committed;
+    if (!computer->is_odd) own->is_outdated = false;
+    if (is_troubled(computer)) own->was_troubled = true;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        raft_index last = mark_of(&other->disk.log).last;
+        if (last > machines[i].longest) machines[i].longest = last;
+        if (other->process.is_paused || !are_connected(computer, other))
+            own->bad_line_ms[i] = simulation->schedule.now_ms;
+    }
+}
+
+/* A node that knows that its disk is old has to wait for a witness, whatever the settings. */
+static void follow_warning(const struct computer *computer, struct lapse *lapse)
+{
+    struct disk_mark mark = mark_of(&computer->disk.log);
+    if (lapse->has_taken_part) return;
+    lapse->was_warned = node_is_old(computer->node);
+    lapse->has_taken_part = memcmp(&mark, &lapse->mark, sizeof mark) != 0;
 }
 
 static bool has_waited(const struct simulation *simulation, const struct lapse *lapse)
@@ -141,7 +289,9 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
     uint64_t now_ms = simulation->schedule.now_ms;
     raft_id voters[MEMBERS_MAX];
     if (raft->commit_index > lapse->committed && !computer->is_clone) lapse->is_open = false;
-    if (!lapse->is_open || has_waited(simulation, lapse)) return;
+    if (!lapse->is_open) return;
+    follow_warning(computer, lapse);
+    if (has_waited(simulation, lapse)) return;
     if (lapse->began_ms == 0) lapse->began_ms = now_ms;
     lapse->is_only_voter = list_voters(&raft->configuration, voters) == 1 && voters[0] == raft->id;
     for (unsigned i = 0; i < simulation->count; i++) {
@@ -150,7 +300,7 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
             lapse->reached_ms[i] = 0;
         else if (lapse->reached_ms[i] == 0)
             lapse->reached_ms[i] = now_ms;
-        else if (now_ms - lapse->reached_ms[i] >= MEET_MS && ledger_held(other) > lapse->witnessed)
+        else if (has_met(computer, other) && ledger_held(other) > lapse->witnessed)
             lapse->witnessed = ledger_held(other);
     }
 }
@@ -178,12 +328,35 @@ static void follow_clone(const struct computer *clone)
         struct computer *original = &simulation->computers[i];
         if (!is_clone_of(clone, original)) continue;
         /* If both are at new addresses, either may be refused as the copy. */
-        if (original->has_moved) original->is_odd = true;
-        if (ledger_held(clone) <= ledger_held(original) &&
+        if (!original->has_moved && ledger_held(clone) <= ledger_held(original) &&
             clone->disk.log.term <= original->disk.log.term)
             continue;
         original->is_odd = original->has_moved = true;
+        simulation->ledger->machines[i].is_outdated = true;
     }
+}
+
+/* A clone never catches up. But once it is off, a later term's commit ends its effects. */
+static bool is_clone_over(const struct computer *computer)
+{
+    const struct ledger *ledger = computer->simulation->ledger;
+    if (!computer->is_clone || computer->process.is_running || ledger->committed == 0) return false;
+    return ledger->terms[ledger->committed] > computer->disk.log.term;
+}
+
+/* Returns why this computer's older disk could not help losing the entry, or NO_EXCEPTION. */
+static enum exception why_forgotten(const struct computer *computer, uint64_t index)
+{
+    const struct simulation *simulation = computer->simulation;
+    const struct lapse *lapse = &simulation->ledger->lapses[computer->place];
+    if (!lapse->is_open || lapse->began_ms == 0 || lapse->was_warned || is_clone_over(computer))
+        return NO_EXCEPTION;
+    if (lapse->is_whole && index <= lapse->committed) return NO_EXCEPTION;
+    if (!lapse->is_image && !lapse->is_only_voter) return NO_EXCEPTION;
+    if (simulation->boot_wait_ms == 0) return NO_WAIT;
+    if (!has_waited(simulation, lapse) || lapse->witnessed >= index) return NO_EXCEPTION;
+    if (lapse->is_only_voter) return ONLY_VOTER;
+    return computer->is_clone ? NO_EXCEPTION : WITNESS_AWAY;
 }
 
 static enum exception why_lost(const struct simulation *simulation, uint64_t index)
@@ -191,13 +364,8 @@ static enum exception why_lost(const struct simulation *simulation, uint64_t ind
     const struct ledger *ledger = simulation->ledger;
     if (ledger->lost_from != 0 && index >= ledger->lost_from) return EVERY_COPY_LOST;
     for (unsigned i = 0; i < simulation->count; i++) {
-        const struct lapse *lapse = &ledger->lapses[i];
-        if (!lapse->is_open || lapse->began_ms == 0 || lapse->witnessed >= index) continue;
-        if (lapse->is_only_voter) return ONLY_VOTER;
-        if (!lapse->is_image) continue;
-        if (simulation->boot_wait_ms == 0) return NO_WAIT;
-        if (has_waited(simulation, lapse) && !simulation->computers[i].is_clone)
-            return WITNESS_AWAY;
+        enum exception exception = why_forgotten(&simulation->computers[i], index);
+        if (exception != NO_EXCEPTION) return exception;
     }
     bool is_split = index <= ledger->committed && ledger->terms[index] == ledger->split_term;
     return is_split ? ledger->split_excuse : NO_EXCEPTION;
@@ -226,7 +394,30 @@ void ledger_missed(struct simulation *simulation, uint64_t number)
     ledger->excuse = why_lost(simulation, ledger->indexes[number - 1]);
 }
 
+void ledger_blame_leader(struct simulation *simulation)
+{
+    struct ledger *ledger = simulation->ledger;
+    if (ledger != NULL && simulation->complaint[0] == '\0') ledger->excuse = ledger->leader_excuse;
+}
+
 /* ---- what is committed ---- */
+
+bool ledger_has_admitted(const struct ledger *ledger, raft_id id)
+{
+    for (size_t i = 0; i < ledger->admitted_count; i++)
+        if (ledger->admitted[i] == id) return true;
+    return false;
+}
+
+static void follow_admissions(struct ledger *ledger, const struct raft_configuration *list)
+{
+    for (unsigned i = 0; i < list->n; i++) {
+        raft_id id = list->servers[i].id;
+        if (ledger_has_admitted(ledger, id)) continue;
+        ledger->admitted = outside_grow(ledger->admitted, (ledger->admitted_count + 1) * sizeof id);
+        ledger->admitted[ledger->admitted_count++] = id;
+    }
+}
 
 static void end_in_loss(const struct computer *computer, uint64_t index)
 {
@@ -265,7 +456,7 @@ static void take_entries(struct simulation *simulation, const struct raft *raft)
         ledger->terms[i] = guard_term_at(raft, i);
     ledger->committed = raft->commit_index;
     ledger->lost_from = 0;
-    if (simulation->complaint[0] == '\0') ledger->excuse = NO_EXCEPTION;
+    ledger->leader_excuse = NO_EXCEPTION;
 }
 
 static bool is_foreign(const struct computer *computer)
@@ -285,7 +476,7 @@ static bool follow_cluster(const struct computer *computer)
         memcpy(ledger->cluster, computer->dir.cluster, sizeof ledger->cluster);
         return true;
     }
-    if (simulation->complaint[0] == '\0') ledger->excuse = why_lost(simulation, 1);
+    ledger->leader_excuse = why_lost(simulation, 1);
     return false;
 }
 
@@ -294,7 +485,9 @@ void ledger_turn(struct computer *computer)
     struct simulation *simulation = computer->simulation;
     struct ledger *ledger = simulation->ledger;
     const struct raft *raft = raft_of(computer);
-    if (ledger == NULL || raft == NULL || simulation->schedule.is_halted) return;
+    if (ledger == NULL || simulation->schedule.is_halted) return;
+    follow_machine(computer);
+    if (raft == NULL) return;
     memcpy(computer->disk.log.cluster, computer->dir.cluster, sizeof computer->dir.cluster);
     if (!follow_cluster(computer)) return;
     if (computer->is_clone) follow_clone(computer);
@@ -307,15 +500,15 @@ void ledger_turn(struct computer *computer)
             return;
         }
         ledger->committed = lacking - 1;
-    } else if (lacking != 0 && raft->current_term >= ledger->terms[lacking] &&
-               simulation->complaint[0] == '\0') {
-        ledger->excuse = why_lost(simulation, lacking);
+    } else if (lacking != 0 && raft->current_term >= ledger->terms[lacking]) {
+        ledger->leader_excuse = why_lost(simulation, lacking);
     }
     if (raft->commit_index > ledger->committed) take_entries(simulation, raft);
     if (raft->configuration_committed_index > ledger->voters_index) {
         ledger->voters_index = raft->configuration_committed_index;
         ledger->voters_count = list_voters(&raft->configuration_committed, ledger->voters);
     }
+    follow_admissions(ledger, &raft->configuration_committed);
     follow_lapse(computer, raft);
     if (raft->state == RAFT_LEADER) follow_leader(computer, raft->current_term);
 }
@@ -351,14 +544,10 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
     size_t usable = 0;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
-        /* Without cluster.heal, a node does not use an older disk. Its clone can make it older. */
-        bool is_older = simulation->ledger->lapses[i].is_open ||
-                        (computer->has_moved && strstr(computer->last_words, "older copy") != NULL);
-        bool is_refused = !simulation->may_heal && is_older && !computer->process.is_running;
         /* A node that has joined has no vote until it has stored its first entry. */
         bool is_too_new =
             raft_of(computer) != NULL && computer->dir.joined != 0 && ledger_held(computer) == 0;
-        if (computer->is_clone || is_refused || is_too_new || !is_usable(computer)) continue;
+        if (computer->is_clone || is_too_new || !ledger_may_use_data(computer)) continue;
         for (size_t k = 0; k < count; k++)
             usable += voters[k] == computer->disk.log.id;
     }
@@ -397,34 +586,49 @@ static bool is_move_forgotten(const struct computer *computer)
     return false;
 }
 
+/* The wait after a boot ends by itself. That of a moved node or a known copy does not. */
+static bool has_reason_to_wait(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    if (computer->is_clone || raft_of(computer) == NULL || !node_is_in_doubt(computer->node))
+        return false;
+    uint64_t running_ms =
+        simulation->schedule.now_ms - simulation->ledger->machines[computer->place].started_ms;
+    return running_ms < simulation->boot_wait_ms || computer->has_moved ||
+           computer->node->rollback.is_copied;
+}
+
 /* A voter that has lost its data needs a leader, while another node waits to hear that voter. Its
  * request to heal ends the wait, unless healing is off or one of the two may be a clone. */
 static bool is_wait_unanswered(const struct simulation *simulation)
 {
-    size_t silent = 0, certain = 0;
+    size_t silent = 0, certain = 0, waiting = 0;
     bool is_deadlock = !simulation->may_heal;
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
+        waiting += has_reason_to_wait(computer);
         if (!computer->is_member && !is_voter(computer)) continue;
         bool runs = raft_of(computer) != NULL && is_voter(computer) && !has_lost_new_id(computer);
         bool is_certain = runs && !node_is_in_doubt(computer->node);
         certain += is_certain;
-        bool is_silent = !runs && computer->is_odd;
+        bool is_silent = !runs && ledger_is_outdated(computer);
         silent += is_silent;
         is_deadlock = is_deadlock || (!is_certain && computer->has_moved) ||
                       (is_silent && is_move_forgotten(computer));
     }
-    return is_deadlock && silent > 0 && 2 * certain <= simulation->ledger->voters_count;
+    return is_deadlock && silent > 0 && waiting > 0 &&
+           2 * certain <= simulation->ledger->voters_count;
 }
 
-/* Has the only voter lost committed entries, while a stand-by runs that can tell it so? */
+/* Has the only voter lost committed entries, and could a stand-by tell it so? */
 static bool is_only_voter_exposed(const struct simulation *simulation)
 {
     const struct ledger *ledger = simulation->ledger;
     if (ledger->voters_count != 1 || ledger->lost_from == 0) return false;
     for (unsigned i = 0; i < simulation->count; i++) {
-        const struct computer *other = &simulation->computers[i];
-        if (!other->is_clone && !is_voter(other) && raft_of(other) != NULL) return true;
+        const struct lapse *lapse = &ledger->lapses[i];
+        if (is_voter(&simulation->computers[i]) && lapse->is_open && lapse->may_be_known)
+            return true;
     }
     return false;
 }
@@ -441,6 +645,15 @@ static bool is_fork_refused(const struct simulation *simulation)
     return false;
 }
 
+/* A node with a placeholder never counts as healed, but the chat must go on. */
+static bool is_event_missing(struct simulation *simulation)
+{
+    if (!bad_events_lack_a_copy(simulation)) return false;
+    for (unsigned i = 0; i < simulation->count; i++)
+        if (bad_events_are_on_disk(&simulation->computers[i])) return true;
+    return simulation_leader(simulation) < simulation->count;
+}
+
 enum exception ledger_why_stuck(struct simulation *simulation)
 {
     const struct ledger *ledger = simulation->ledger;
@@ -455,8 +668,18 @@ enum exception ledger_why_stuck(struct simulation *simulation)
             return MAJORITY_LOST;
     }
     /* The excuse is that for electing this leader. */
-    if (ledger->excuse != NO_EXCEPTION && is_fork_refused(simulation)) return ledger->excuse;
+    if (ledger->leader_excuse != NO_EXCEPTION && is_fork_refused(simulation))
+        return ledger->leader_excuse;
     if (is_only_voter_exposed(simulation)) return OLD_ONLY_VOTER;
     if (is_wait_unanswered(simulation)) return WAIT_UNANSWERED;
+    return is_event_missing(simulation) ? EVENT_DESTROYED : NO_EXCEPTION;
+}
+
+enum exception ledger_judge(struct simulation *simulation, bool is_finished)
+{
+    for (unsigned i = 0; i < simulation->count; i++)
+        if (simulation->computers[i].process.is_running) remains_check(&simulation->computers[i]);
+    if (simulation->complaint[0] != '\0') return simulation->ledger->excuse;
+    if (!is_finished) return ledger_why_stuck(simulation);
     return bad_events_lack_a_copy(simulation) ? EVENT_DESTROYED : NO_EXCEPTION;
 }

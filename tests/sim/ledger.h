@@ -3,17 +3,18 @@
  * A node that commits another entry or applies another event in the same place has broken a
  * promise, and the run ends there. It fails, unless the ledger shows one of the exceptions below,
  * in which no design can keep that promise. The ledger decides that from the disks, the lines and
- * the settings.
+ * the settings. Each exception has a bug in tests/mutations/excuses.txt that it must not excuse.
  *
  * In a simulation without a ledger, these functions do nothing.
  */
 #pragma once
 #include "computer.h"
+#include "remains.h"
 
 #define EXCEPTION_TABLE(X)                                                                      \
     X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")                          \
     X(WITNESS_AWAY, "loss: an image met no witness within boot_wait")                           \
-    X(NO_WAIT, "loss: an image or a clone ran with boot_wait = 0")                              \
+    X(NO_WAIT, "loss: an older disk ran with boot_wait = 0")                                    \
     X(ONLY_VOTER, "loss: a copy of an only voter met no witness")                               \
     X(FILE_DESTROYED, "loss: no voter's disk had a file any more")                              \
     X(EVENT_DESTROYED, "loss: every copy of an event had a bad bit")                            \
@@ -26,18 +27,47 @@
 enum exception { NO_EXCEPTION, EXCEPTION_TABLE(EXCEPTION_ENUM) EXCEPTIONS };
 #undef EXCEPTION_ENUM
 
+struct disk_mark { /* changes when a node takes part in raft */
+    raft_term term;
+    raft_id vote;
+    raft_index last;
+    raft_term last_term;
+};
+
 struct lapse { /* a computer runs on an older disk, and has not caught up since */
     bool is_open;
     bool is_image;
-    bool is_only_voter;                 /* according to that disk */
-    bool has_led;                       /* with that disk */
-    uint64_t began_ms;                  /* when its node first ran on that disk; 0: not yet */
-    uint64_t committed;                 /* the ledger's last index when the disk was replaced */
-    uint64_t witnessed;                 /* the newest index that a node within its reach had */
+    bool is_only_voter;    /* according to that disk */
+    bool has_led;          /* with that disk */
+    bool is_whole;         /* that disk had all entries that were committed when it came back */
+    bool has_taken_part;   /* its node has stored a term, a vote or an entry since */
+    bool was_warned;       /* before that, its process learned that the disk is old */
+    bool may_be_known;     /* a stand-by has run since the first commit that the disk lacks */
+    struct disk_mark mark; /* of that disk */
+    uint64_t began_ms;     /* when its node first ran on that disk; 0: not yet */
+    uint64_t committed;    /* the ledger's last index when the disk was replaced */
+    uint64_t witnessed;    /* the newest index that a node within its reach had */
     uint64_t reached_ms[COMPUTERS_MAX]; /* since when it can reach each node; 0: it cannot */
 };
 
+struct machine { /* what the ledger has seen of one computer */
+    struct remains remains;
+    raft_index longest;   /* the highest index that its log has ever had */
+    raft_index forgotten; /* `longest` when a fault last took its data */
+    raft_index ran_until; /* the ledger's last index when its node last ran */
+    bool is_outdated;     /* it has lost data, or a clone has passed it; until it has recovered */
+    uint64_t life;        /* its last process */
+    uint64_t started_ms;  /* when that process started */
+    bool was_troubled;    /* that process has run while a fault could end it */
+    uint64_t bad_line_ms[COMPUTERS_MAX]; /* when its node last had no good line to each computer */
+};
+
 struct ledger {
+    struct machine machines[COMPUTERS_MAX];
+    raft_id *admitted; /* all ids that a committed list has had */
+    size_t admitted_count;
+    uint64_t *bad_events; /* the numbers of the events that faults have damaged */
+    size_t bad_events_count;
     uint8_t cluster[16];
     raft_term *terms; /* of the committed entries, by index; 0: unknown */
     uint64_t committed;
@@ -49,7 +79,8 @@ struct ledger {
     uint64_t voters_index;
     uint64_t lost_from; /* no voter has the entries from this index on; 0: none are lost */
     struct lapse lapses[COMPUTERS_MAX];
-    enum exception excuse;        /* why a leader lacks committed entries */
+    enum exception excuse;        /* for the simulation's complaint */
+    enum exception leader_excuse; /* why a leader lacks committed entries */
     raft_term led[COMPUTERS_MAX]; /* the last term in which each computer was elected */
     raft_term split_term;         /* a term with two elections; 0: none */
     enum exception split_excuse;  /* why its second election was possible */
@@ -68,6 +99,16 @@ void ledger_event(struct computer *computer, const struct event *event);
 void ledger_lost(struct computer *computer);
 /* The computer has got its copy back. */
 void ledger_put_back(struct computer *computer);
+/* A fault has damaged a copy of this event. */
+void ledger_bad_event(struct simulation *simulation, uint64_t number);
+/* Has any committed list of members had this id? */
+bool ledger_has_admitted(const struct ledger *ledger, raft_id id);
+/* Is its data neither lost, nor a copy that its node has rightly refused? */
+bool ledger_may_use_data(const struct computer *computer);
+/* Has it lost data, or has a clone passed it, and has it not recovered since? */
+bool ledger_is_outdated(const struct computer *computer);
+/* Can a fault explain that its process exits with an error? True without a ledger. */
+bool ledger_may_fail(const struct computer *computer);
 /* Returns the last committed entry that its disk has. */
 uint64_t ledger_held(const struct computer *computer);
 /* Does the disk of its clone, running or not, have committed entries that it lacks? */
@@ -75,8 +116,12 @@ bool ledger_is_behind_clone(const struct computer *original);
 
 /* Call it before a complaint that a node did not know of this acknowledged event. */
 void ledger_missed(struct simulation *simulation, uint64_t number);
+/* Call it before a complaint that a leader without all committed entries would explain. */
+void ledger_blame_leader(struct simulation *simulation);
 /* Ends the run if the nodes have settled on a new cluster. No event may ever show that loss,
  * because clients cannot write there without their accounts. */
 void ledger_check_leader(struct simulation *simulation);
 /* The cluster has not recovered. Returns why it could not, or NO_EXCEPTION. */
 enum exception ledger_why_stuck(struct simulation *simulation);
+/* The run is over. Returns the exception that excuses its complaint, its stop or a lost event. */
+enum exception ledger_judge(struct simulation *simulation, bool is_finished);

@@ -202,7 +202,7 @@ static bool may_help(struct simulation *simulation, const struct computer *compu
 {
     if (simulation->ledger == NULL || !simulation->may_heal) return true;
     if (!computer->has_voted || computer->is_dismissed) return true;
-    if (!computer->has_moved || !computer->is_odd) return false;
+    if (!computer->has_moved || !ledger_is_outdated(computer)) return false;
     simulation->exceptions[NEW_ADDRESS] = true;
     return true;
 }

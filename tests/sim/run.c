@@ -197,14 +197,6 @@ static void describe_nodes(struct simulation *simulation, char *out, size_t size
     }
 }
 
-/* Only a run that has failed, or has lost an event for good, can have one. */
-static enum exception find_exception(struct simulation *simulation, bool is_finished)
-{
-    if (simulation->complaint[0] != '\0') return simulation->ledger->excuse;
-    if (!is_finished) return ledger_why_stuck(simulation);
-    return bad_events_lack_a_copy(simulation) ? EVENT_DESTROYED : NO_EXCEPTION;
-}
-
 /* All that clients and pages saw before the exception must fit the ledger's history. Only the
  * checks that need a node's final state are left out. */
 static void judge_until(struct simulation *simulation, enum exception exception,
@@ -363,7 +355,7 @@ void run_seed(const struct run_options *options, struct run_result *result)
         run_faults(simulation, result);
         is_good = finish(simulation, result);
     }
-    enum exception exception = find_exception(simulation, is_good);
+    enum exception exception = ledger_judge(simulation, is_good);
     if (exception == NO_EXCEPTION)
         judge(simulation, is_good, result);
     else

@@ -35,14 +35,19 @@ static bool all_serve_files(void)
     return nodes_are_ready();
 }
 
-static void begin(unsigned count)
+static void start_with_files(void)
 {
-    nodes_prepare(count, 8192);
     cluster.has_files = true;
     nodes_start_all();
     WAIT_FOR(all_serve_files());
     nodes_write_many(0, 1, "the first event");
     simulation_run(&cluster, 1000); /* for the links */
+}
+
+static void begin(unsigned count)
+{
+    nodes_prepare(count, 8192);
+    start_with_files();
 }
 
 static int three(void **state)
@@ -523,6 +528,31 @@ static void a_refill_waits_for_no_absent_member(void **state)
     WAIT_FOR(known_file_is_durable(first, at(2)));
 }
 
+/* If the node deleted its copy, people would seem to have destroyed the last one. */
+static void a_node_with_a_damaged_log_keeps_the_last_copy(void **state)
+{
+    static struct ledger ledger;
+    nodes_prepare(3, 8192);
+    cluster.ledger = &ledger;
+    cluster.may_heal = true;
+    start_with_files();
+    leave_room(2, false);
+    send_file(0, SMALL);
+    leave_room(1, false);
+    computer_kill(at(1), true);
+    at(1)->disk.log.is_damaged = true;
+    computer_lose_data(at(1));
+    nodes_start(1);
+    WAIT_FOR(at(1)->applied == 2);
+    nodes_boot_empty(0);
+    leave_room(1, true);
+    leave_room(2, true);
+    WAIT_FOR(nodes_are_level());
+    check_disks();
+    nodes_end(NULL);
+    ledger_close(&ledger);
+}
+
 /* ---- full disks ---- */
 
 static void one_full_disk_stops_no_file(void **state)
@@ -662,6 +692,7 @@ int main(void)
         TEST(a_lost_file_is_reported_and_blocks_nothing),
         TEST(only_files_from_before_its_start_make_a_node_refill),
         TEST(a_refill_waits_for_no_absent_member),
+        cmocka_unit_test(a_node_with_a_damaged_log_keeps_the_last_copy),
         TEST(one_full_disk_stops_no_file),
         TEST(two_full_disks_stop_files_but_no_text),
         TEST(a_removed_file_goes_also_from_a_node_that_was_away),
