@@ -16,7 +16,9 @@ livetea_layer(store
         markers_file.c
         rebuild.c
         rejoin.c
+        renew.c
         rows.c
+        single_advice.c
         sweep.c
         threads.c
         times.c

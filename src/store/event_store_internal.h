@@ -10,6 +10,7 @@
  *   flaws.c         lists damaged events
  *   mend.c          looks for them, and replaces them
  *   placeholder.c   makes what stands for a damaged message
+ *   renew.c         replaces a file that has bad pages
  *   rows.c          writes the derived tables
  *   wipe.c          erases texts that are gone, and overwrites what is left of erased ones
  *
@@ -61,6 +62,7 @@ struct event_store {
     MDB_dbi events, streams, commands, rooms, meta;
     struct event_meta marks; /* those of the last commit */
     bool read_only, is_unchecked, may_heal;
+    bool is_renewal; /* renew.c fills it: events may be missing, and a rebuild follows */
     struct flaws *flaws;
     uint64_t patrolled;   /* the last event that event_store_patrol has checked */
     uint64_t patrol_end;  /* where its round ends; fixed, because the history keeps growing */
@@ -176,6 +178,9 @@ void flaw_review(const struct event_store *store, uint64_t number, bool needs_co
 /* In placeholder.c. Returns 0, ERR_DATA, or ERR_UNREADABLE if the event is not a message. */
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,
                      struct event *message);
+/* The placeholders right after a replaced one may have guessed a time before its true one. Raises
+ * those times. Returns LMDB's code. */
+int placeholders_follow(const struct event_store *store, MDB_txn *txn, const struct event *copy);
 /* In event_reader.c. Reads an event and its rows, only to find damage. */
 void event_reader_check(struct event_reader *reader, uint64_t number);
 

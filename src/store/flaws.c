@@ -19,7 +19,7 @@ static bool note(const struct event_store *store, MDB_txn *txn, struct flaw flaw
     struct flaws *flaws = store->flaws;
     MDB_stat events;
     if (mdb_stat(txn, store->events, &events) != 0) return false;
-    flaw.last = events.ms_entries;
+    flaw.last = store->is_renewal ? store->marks.number : events.ms_entries;
     flaw.found_ms = clock_ms();
     pthread_mutex_lock(&flaws->mutex);
     size_t place = place_of(flaws, flaw.number);
@@ -102,6 +102,8 @@ int event_get(const struct event_store *store, MDB_txn *txn, uint64_t number, st
     MDB_val key = val_of(&wanted, sizeof wanted);
     MDB_val data;
     int rv = mdb_get(txn, store->events, &key, &data);
+    if (rv == MDB_NOTFOUND && store->is_renewal && number > 0 && number <= store->marks.number)
+        return note(store, txn, (struct flaw){.number = number}) ? ERR_UNREADABLE : ERR_DATA;
     if (rv != 0) return code_of(rv);
     if (bytes != NULL) *bytes = slice_of_val(&data);
     return event_of_value(store, txn, number, slice_of_val(&data), event);

@@ -50,10 +50,13 @@ struct lmdb_file {
     uint8_t *seen;  /* a bit for each page up to `last` */
     uint64_t count; /* the number of pages seen */
     event_store_progress_fn on_progress;
+    lmdb_row_fn on_row; /* NULL unless the file is being salvaged */
     void *owner;
     uint64_t event; /* the last event that was reached */
     bool is_in_events;
-    bool is_quick; /* finds only errors with which LMDB cannot work */
+    bool is_cut;      /* a table uses a page after the end of the file */
+    bool has_orphans; /* a branch of `events` is bad, so no walk reaches its leaves */
+    bool is_quick;    /* finds only errors with which LMDB cannot work */
     struct event_store_damage *damage;
     struct errmsg *errmsg;
 };
@@ -95,9 +98,16 @@ static const uint8_t *page_at(const struct lmdb_file *file, uint64_t page)
 
 /* Pages that a table uses must be in the file. Free pages need not: LMDB does not write a page
  * that was allocated and freed in the same transaction, even if it is the last one. */
-static bool is_there(const struct lmdb_file *file, uint64_t page, uint64_t count)
+static bool require(struct lmdb_file *file, uint64_t page, uint64_t count)
 {
-    return page < file->there && count <= file->there - page;
+    bool is_there = page < file->there && count <= file->there - page;
+    file->is_cut |= !is_there;
+    return is_there;
+}
+
+static bool is_seen(const struct lmdb_file *file, uint64_t page)
+{
+    return (file->seen[page / 8] & 1 << page % 8) != 0;
 }
 
 /* Marks `count` pages as seen. Returns false if a number is invalid or was seen before. */
@@ -151,6 +161,13 @@ static struct lmdb_node node_of(const uint8_t *page, size_t place)
     return node;
 }
 
+/* Only for a node whose overflow pages take_overflow has accepted. */
+static struct slice value_of(const struct lmdb_file *file, const struct lmdb_node *node)
+{
+    if ((node->flags & NODE_BIG) == 0) return node->data;
+    return slice_make(page_at(file, node->page) + PAGE_HEAD, (size_t)node->data_size);
+}
+
 /* The size of a node. It is not checked and may exceed the page. */
 static size_t node_size(const uint8_t *at, bool is_leaf)
 {
@@ -199,6 +216,12 @@ bool lmdb_file_overflow(const void *key, size_t key_len, uint64_t *page)
     return true;
 }
 
+bool lmdb_file_has_bad_overflow(struct slice key, const char *value)
+{
+    uint64_t page = 0;
+    return lmdb_file_overflow(key.at, key.len, &page) && little_load(value - PAGE_HEAD, 8) != page;
+}
+
 /* ---- a table ---- */
 
 struct walk {
@@ -208,6 +231,7 @@ struct walk {
     struct slice low;  /* the next key must not be lower */
     uint64_t branches, leaves, overflows, entries;
     unsigned node_flags; /* allowed in a leaf */
+    bool is_lenient;     /* skips bad pages and rows, and takes keys in any order */
     int (*on_node)(struct walk *walk, const struct lmdb_node *node);
     void *owner;
 };
@@ -232,7 +256,7 @@ static const char *take_overflow(struct walk *walk, const struct lmdb_node *node
 {
     struct lmdb_file *file = walk->file;
     uint64_t needed = (PAGE_HEAD + node->data_size + file->page_size - 1) / file->page_size;
-    if (node->page >= 2 && node->page <= file->last && !is_there(file, node->page, needed))
+    if (node->page >= 2 && node->page <= file->last && !require(file, node->page, needed))
         return "the file is shorter than it was, and ends before its data";
     if (node->page < 2 || node->page > file->last)
         return "its data is on pages that are not its own";
@@ -262,8 +286,9 @@ static int take_leaf(struct walk *walk, uint64_t page)
             why = "a key is below those of its branch";
         else if ((node.flags & NODE_BIG) != 0)
             why = take_overflow(walk, &node);
+        if (why != NULL && walk->is_lenient) continue;
         if (why != NULL) return bad_page(walk->file, walk->table, page, why);
-        walk->last = node.key;
+        if (!walk->is_lenient) walk->last = node.key;
         walk->low = (struct slice){NULL, 0};
         walk->entries++;
         if (walk->file->is_in_events) memcpy(&walk->file->event, node.key.at, sizeof(uint64_t));
@@ -277,6 +302,7 @@ static int take_leaf(struct walk *walk, uint64_t page)
  * ones. */
 static const char *take_separator(struct walk *walk, const struct lmdb_node *node)
 {
+    if (walk->is_lenient) return NULL;
     if (!is_key(walk, node->key)) return "a key is invalid";
     if (walk->last.at != NULL && compare(walk, walk->last, node->key) >= 0)
         return "its keys do not rise";
@@ -289,7 +315,7 @@ static int enter(struct walk *walk, uint64_t page, bool is_leaf)
     if (!take(walk->file, page, 1))
         return bad_page(walk->file, walk->table, page,
                         "it does not exist, or is in use elsewhere, too");
-    if (!is_there(walk->file, page, 1))
+    if (!require(walk->file, page, 1))
         return bad_page(walk->file, walk->table, page,
                         "the file is shorter than it was, and ends before it");
     const char *why = check_nodes(page_at(walk->file, page), walk->file->page_size, page,
@@ -305,7 +331,7 @@ static int walk_down(struct walk *walk)
     } path[DEPTH_MAX];
     unsigned depth = walk->table->depth, level = 0;
     int rv = enter(walk, walk->table->root, depth == 1);
-    if (rv != 0) return rv;
+    if (rv != 0) return walk->is_lenient ? 0 : rv;
     if (depth == 1) return take_leaf(walk, walk->table->root);
     path[0].page = walk->table->root;
     path[0].place = 0;
@@ -322,6 +348,7 @@ static int walk_down(struct walk *walk)
         path[level].place++;
         bool is_leaf = level + 2 == depth;
         rv = enter(walk, node.page, is_leaf);
+        if (rv != 0 && walk->is_lenient) continue;
         if (rv == 0 && is_leaf) rv = take_leaf(walk, node.page);
         if (rv != 0) return rv;
         if (is_leaf) continue;
@@ -338,12 +365,28 @@ static int check_table(struct walk *walk)
     if (table->depth < 1 || table->depth > DEPTH_MAX)
         return bad(walk->file, "the depth of table %s is impossible", table->name);
     int rv = walk_down(walk);
-    if (rv != 0) return rv;
+    if (rv != 0 || walk->is_lenient) return rv;
     if (walk->entries == table->entries && walk->leaves == table->leaves &&
         walk->branches == table->branches && walk->overflows == table->overflows)
         return 0;
     return bad(walk->file, "table %s has %" PRIu64 " rows, and says %" PRIu64, table->name,
                walk->entries, table->entries);
+}
+
+static int pass_row(struct walk *walk, const struct lmdb_node *node)
+{
+    const struct lmdb_file *file = walk->file;
+    return file->on_row(file->owner, walk->table->name, node->key, value_of(file, node));
+}
+
+/* Nothing else has the marks, so `meta` must be sound. */
+static int salvage_table(struct walk *walk)
+{
+    walk->on_node = pass_row;
+    walk->is_lenient = strcmp(walk->table->name, "meta") != 0;
+    int rv = check_table(walk);
+    if (walk->file->is_in_events) walk->file->has_orphans = walk->branches != walk->table->branches;
+    return rv;
 }
 
 /* ---- the table of tables ---- */
@@ -365,7 +408,7 @@ static int on_table(struct walk *walk, const struct lmdb_node *node)
     file->is_in_events = strcmp(table.name, "events") == 0;
     if (table.flags != (file->is_in_events ? INTEGER_KEYS : 0))
         return bad(file, "table %s is of another kind", table.name);
-    int rv = check_table(&inner);
+    int rv = file->on_row == NULL ? check_table(&inner) : salvage_table(&inner);
     file->is_in_events = false;
     return rv;
 }
@@ -375,8 +418,7 @@ static int on_table(struct walk *walk, const struct lmdb_node *node)
 static int on_free(struct walk *walk, const struct lmdb_node *node)
 {
     struct lmdb_file *file = walk->file;
-    const uint8_t *at = (const uint8_t *)node->data.at;
-    if ((node->flags & NODE_BIG) != 0) at = page_at(file, node->page) + PAGE_HEAD;
+    const char *at = value_of(file, node).at;
     uint64_t count = node->data_size < 8 ? UINT64_MAX : little_load(at, 8);
     if (count > node->data_size / 8 - 1) return bad(file, "a list of free pages is too long");
     for (uint64_t i = 1; i <= count; i++) {
@@ -453,15 +495,20 @@ static int check_free_pages(struct lmdb_file *file, const uint8_t *head)
     return check_table(&walk);
 }
 
+static int walk_tables(struct lmdb_file *file, const uint8_t *head)
+{
+    struct table tables = table_of(head + 24 + TABLE_SIZE, "of tables");
+    struct walk walk = {
+        .file = file, .table = &tables, .node_flags = NODE_TABLE, .on_node = on_table};
+    return check_table(&walk);
+}
+
 static int check_all(struct lmdb_file *file)
 {
     const uint8_t *head = NULL;
     int rv = begin(file, &head);
     if (rv != 0) return rv;
-    struct table tables = table_of(head + 24 + TABLE_SIZE, "of tables");
-    struct walk walk = {
-        .file = file, .table = &tables, .node_flags = NODE_TABLE, .on_node = on_table};
-    rv = check_table(&walk);
+    rv = walk_tables(file, head);
     if (rv == 0) rv = check_free_pages(file, head);
     if (rv == 0 && file->count != file->last - 1)
         rv = bad(file, "%" PRIu64 " pages belong to nothing", file->last - 1 - file->count);
@@ -477,10 +524,61 @@ static int check_end(struct lmdb_file *file)
     if (rv != 0) return rv;
     if (file->last >= file->there) rv = check_free_pages(file, head);
     for (uint64_t page = file->there; rv == 0 && page <= file->last; page++) {
-        if ((file->seen[page / 8] & 1 << page % 8) == 0)
+        if (!is_seen(file, page))
             rv = bad(file, "the file is shorter than it was: page %" PRIu64 " is missing", page);
     }
     mem_free(file->seen);
+    return rv;
+}
+
+/* Finds the events below a bad branch: their leaves are neither free nor in any table. Without the
+ * list of free pages they look like outdated leaves, which may have removed texts. */
+static int salvage_orphans(struct lmdb_file *file, const uint8_t *head)
+{
+    struct table events = {.name = "events", .flags = INTEGER_KEYS};
+    struct walk walk = {.file = file,
+                        .table = &events,
+                        .node_flags = NODE_BIG,
+                        .is_lenient = true,
+                        .on_node = pass_row};
+    int rv = check_free_pages(file, head);
+    if (rv != 0) return file->has_orphans ? rv : 0;
+    for (uint64_t page = 2; rv == 0 && page <= file->last; page++) {
+        if (!is_seen(file, page) && require(file, page, 1) &&
+            check_nodes(page_at(file, page), file->page_size, page, LEAF) == NULL)
+            rv = take_leaf(&walk, page);
+    }
+    return rv;
+}
+
+static int salvage_all(struct lmdb_file *file)
+{
+    const uint8_t *head = NULL;
+    int rv = begin(file, &head);
+    if (rv != 0) return rv;
+    rv = walk_tables(file, head);
+    if (rv == 0) rv = salvage_orphans(file, head);
+    if (rv == 0 && file->is_cut) rv = bad(file, "the file is shorter than it was");
+    mem_free(file->seen);
+    return rv;
+}
+
+/* Maps zeros over each page that the disk fails to read twice. */
+static int cover_bad_sectors(struct lmdb_file *file, int fd, char *map)
+{
+    size_t size = (size_t)sysconf(_SC_PAGESIZE);
+    char *into = mem_new(size);
+    int rv = 0;
+    for (size_t at = 0; rv == 0 && at < file->file_size; at += size) {
+        ssize_t got = pread(fd, into, size, (off_t)at);
+        if (got < 0) got = pread(fd, into, size, (off_t)at);
+        if (got >= 0) continue;
+        if (errno != EIO || mmap(map + at, size, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED,
+                                 -1, 0) == MAP_FAILED)
+            rv = errmsg_fail(file->errmsg, ERR_IO, "cannot read the event store: %s",
+                             strerror(errno));
+    }
+    mem_free(into);
     return rv;
 }
 
@@ -527,7 +625,8 @@ static int look_at_file(const char *dir, struct lmdb_file *file, uint64_t read_s
         rv = errmsg_fail(file->errmsg, ERR_IO, "cannot read %s: %s", path, strerror(errno));
     } else {
         file->map = map;
-        rv = check(file);
+        if (file->on_row != NULL) rv = cover_bad_sectors(file, fd, map);
+        if (rv == 0) rv = check(file);
         if (map != NULL) munmap(map, file->file_size);
     }
     close(fd);
@@ -541,6 +640,13 @@ int lmdb_file_check(const char *dir, event_store_progress_fn on_progress, void *
         .on_progress = on_progress, .owner = owner, .damage = damage, .errmsg = errmsg};
     int rv = look_at_file(dir, &file, UINT64_MAX, check_all);
     return rv == ERR_NOT_FOUND ? ERR_DATA : rv;
+}
+
+int lmdb_file_salvage(const char *dir, lmdb_row_fn on_row, void *owner, struct errmsg *errmsg)
+{
+    struct event_store_damage damage;
+    struct lmdb_file file = {.on_row = on_row, .owner = owner, .damage = &damage, .errmsg = errmsg};
+    return look_at_file(dir, &file, 0, salvage_all);
 }
 
 int lmdb_file_check_end(const char *dir, bool reads_all, struct errmsg *errmsg)

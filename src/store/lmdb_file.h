@@ -1,4 +1,4 @@
-/* Checks the event store's file without LMDB.
+/* Checks and salvages the event store's file without LMDB.
  *
  * LMDB trusts its pages. If a bit in one is wrong, it may read anywhere, or overwrite data in use.
  * So the file is checked first, while nobody writes to it. Its format:
@@ -27,6 +27,14 @@
 int lmdb_file_check(const char *dir, event_store_progress_fn on_progress, void *owner,
                     struct event_store_damage *damage, struct errmsg *errmsg);
 
+/* Returns 0 to go on. */
+typedef int (*lmdb_row_fn)(void *owner, const char *table, struct slice key, struct slice value);
+
+/* Reads the rows of all sound pages that are in use. A sector that the disk cannot read
+ * counts as zeros. The caller must check the values of `events`. Returns 0, ERR_IO, what on_row
+ * returned, or ERR_DATA if the file is cut short, or has a bad head, table of tables or `meta`. */
+int lmdb_file_salvage(const char *dir, lmdb_row_fn on_row, void *owner, struct errmsg *errmsg);
+
 /* A quick check for each start: pages that are missing at the end of the file must be free. With
  * `reads_all` it also reads every byte once, for processes that do not handle faults (fault.h).
  * Returns 0, ERR_DATA or ERR_IO. Ignores a file that is empty or not LMDB's, because mdb_env_open
@@ -43,3 +51,5 @@ bool lmdb_file_unused(const void *page, size_t page_size, uint64_t number, size_
  * point into LMDB's map, as a cursor returns it. The value's size cannot tell: a value that shrinks
  * in the transaction that wrote it keeps all its pages. */
 bool lmdb_file_overflow(const void *key, size_t key_len, uint64_t *page);
+/* For the same kind of key, and its value: does the first overflow page have a wrong number? */
+bool lmdb_file_has_bad_overflow(struct slice key, const char *value);

@@ -45,7 +45,7 @@ struct mending {
 int event_store_mend(struct event_store *store, const struct mending *mending,
                      struct errmsg *errmsg);
 
-/* Reads all events, so that all flaws are known. */
-void event_store_find_flaws(struct event_store *store);
+/* Reads all events, so that all flaws are known. Returns 0, or ERR_DATA for worse damage. */
+int event_store_find_flaws(struct event_store *store);
 /* Finds all flaws, and writes placeholders for the messages. Returns 0 or an error of the store. */
 int event_store_salvage(struct event_store *store, struct errmsg *errmsg);

@@ -51,6 +51,32 @@ static bool get_message(const struct event_store *store, MDB_txn *txn, struct sl
     return event_get(store, txn, number, message, NULL) == 0;
 }
 
+/* A removal hides whether a reply was also sent to its room. Most are not. */
+static bool seems_only_in_thread(const struct event_store *store, MDB_txn *txn, struct slice room,
+                                 uint64_t seq)
+{
+    struct changes changes;
+    struct event message = {.room = room, .seq = seq};
+    message.number = stream_row_read(store, txn, room, seq, &changes);
+    if (message.number == 0) return false;
+    if (changes.is_removed) find_thread(store, txn, &message, true);
+    return changes.is_only_in_thread || message.thread != 0;
+}
+
+/* Returns the room's time before the damaged message `seq`, or 0 if that is unknown. Replies in
+ * threads leave it as it is, so the first sound message after them has it. */
+static int64_t room_ms_before(const struct event_store *store, MDB_txn *txn, struct slice name,
+                              uint64_t seq)
+{
+    struct chat_room room;
+    struct event next;
+    for (; seems_only_in_thread(store, txn, name, seq); seq++) {
+        if (room_get(store, txn, name, &room) == 0 && room.seq == seq) return room.last_at_ms;
+        if (get_message(store, txn, name, seq + 1, &next)) return next.previous_at_ms;
+    }
+    return 0;
+}
+
 /* Finds the state that the message has left its room in. The time is 0 if that is unknown. */
 static struct chat_room room_after(const struct event_store *store, MDB_txn *txn,
                                    const struct event *message)
@@ -59,7 +85,9 @@ static struct chat_room room_after(const struct event_store *store, MDB_txn *txn
     struct event next;
     if (room_get(store, txn, message->room, &room) == 0 && room.seq == message->seq) return room;
     if (!get_message(store, txn, message->room, message->seq + 1, &next))
-        return (struct chat_room){.last_sender_id = sender_id_unknown()};
+        return (struct chat_room){.last_at_ms =
+                                      room_ms_before(store, txn, message->room, message->seq + 1),
+                                  .last_sender_id = sender_id_unknown()};
     return (struct chat_room){.last_at_ms = next.previous_at_ms,
                               .last_sender_id = next.run > 0 ? next.sender_id : message->sender_id,
                               .run = next.run > 0 ? next.run - 1 : RUN_MAX - 1};
@@ -96,8 +124,7 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
     (void)set_backs_get(store, txn, &set_backs);
     /* A reply may have left the room's time as it was, also at a date that has been set back. */
     bool has_time = !changes->is_only_in_thread && room.last_at_ms >= before.at_ms &&
-                    (message->thread == 0 ||
-                     room.last_at_ms <= latest_ms(store, txn, message->number, set_backs));
+                    room.last_at_ms <= latest_ms(store, txn, message->number, set_backs);
     message->at_ms = has_time ? room.last_at_ms : before.at_ms;
     for (struct set_back back; set_backs_pop(&set_backs, &back);)
         if (back.number == message->number + 1) message->at_ms = back.from_ms;
@@ -112,6 +139,26 @@ static void place(const struct event_store *store, MDB_txn *txn, struct event *m
     if (before.version > FORMAT_NAMED_VERSION) message->version = before.version;
     message->salt.is_set = message->version != 0;
     ts_assign(message, ts_lowest(ts_after(&before), before.at_ms, message->at_ms));
+}
+
+int placeholders_follow(const struct event_store *store, MDB_txn *txn, const struct event *copy)
+{
+    struct event before = *copy, next;
+    int rv = 0;
+    while (rv == 0 && event_get(store, txn, before.number + 1, &next, NULL) == 0 &&
+           next.is_unreadable && next.at_ms < copy->at_ms) {
+        next.at_ms = copy->at_ms;
+        next.is_broadcast = false; /* its room's time has turned out not to be its own */
+        next.ts_offset = 0;
+        ts_assign(&next, ts_after(&before));
+        struct shared *bytes = event_encode(&next);
+        MDB_val key = val_of(&next.number, sizeof next.number);
+        MDB_val data = val_of(bytes->bytes, bytes->len);
+        rv = mdb_put(txn, store->events, &key, &data, 0);
+        shared_unref(bytes);
+        before = next;
+    }
+    return rv;
 }
 
 int placeholder_make(const struct event_store *store, MDB_txn *txn, uint64_t number,

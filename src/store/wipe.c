@@ -393,7 +393,7 @@ static int clear_pages(struct wipe *wipe, const struct event_store *store, struc
     while (rv == 0 && wipe->page < span.first + PAGES_AT_ONCE && file->writes < WRITES_AT_ONCE) {
         ssize_t got = pread(file->fd, bytes, size, (off_t)(wipe->page * file->page_size));
         size_t pages = got < 0 ? 0 : (size_t)got / file->page_size;
-        if (got < 0) rv = errno;
+        if (got < 0) rv = errno == EIO ? MDB_CORRUPTED : errno; /* a bad sector is damage */
         for (size_t i = 0; rv == 0 && i < pages; i++) {
             bool is_free = span.is_free[wipe->page - span.first] || wipe->page > info.me_last_pgno;
             rv = clear_page(file, wipe->page, bytes + i * file->page_size, is_free);

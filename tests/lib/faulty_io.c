@@ -143,7 +143,6 @@ SEEN_BY_LIBRARIES int fcntl(int fd, int command, ...)
 }
 
 MOVES(ssize_t, read, 0, -1, (int fd, void *into, size_t len), (fd, into, len))
-MOVES(ssize_t, pread, 0, -1, (int fd, void *into, size_t len, off_t at), (fd, into, len, at))
 MOVES(ssize_t, write, TAKES_ROOM, -1, (int fd, const void *from, size_t len), (fd, from, len))
 MOVES(ssize_t, pwrite, TAKES_ROOM, -1, (int fd, const void *from, size_t len, off_t at),
       (fd, from, len, at))
@@ -153,6 +152,33 @@ FAILS(int, ftruncate, TAKES_ROOM, -1, (int fd, off_t len), (fd, len))
 FAILS(off_t, lseek, 0, -1, (int fd, off_t to, int from), (fd, to, from))
 FAILS(int, flock, 0, -1, (int fd, int operation), (fd, operation))
 FAILS(int, fstat, 0, -1, (int fd, struct stat *status), (fd, status))
+
+static struct {
+    ino_t inode; /* 0: there is none */
+    off_t place;
+} bad_sector;
+
+void faulty_bad_sector(const char *path, long place)
+{
+    struct stat file = {.st_ino = 0};
+    if (path != NULL) assert_int_equal(stat(path, &file), 0);
+    bad_sector.inode = file.st_ino;
+    bad_sector.place = place;
+}
+
+SEEN_BY_LIBRARIES ssize_t pread(int fd, void *buf, size_t nbytes, off_t offset)
+{
+    REAL(pread);
+    struct stat file;
+    if (bad_sector.inode != 0 && offset <= bad_sector.place &&
+        bad_sector.place < offset + (off_t)nbytes && fstat(fd, &file) == 0 &&
+        file.st_ino == bad_sector.inode) {
+        errno = EIO;
+        return -1;
+    }
+    if (!is_turn("pread", MOVES_BYTES)) return real(fd, buf, nbytes, offset);
+    return is_short() ? real(fd, buf, nbytes > 1 ? nbytes / 2 : nbytes, offset) : -1;
+}
 
 SEEN_BY_LIBRARIES ssize_t writev(int fd, const struct iovec *parts, int count)
 {

@@ -29,6 +29,9 @@ const char *faulty_disarm(void);
 /* Continues to count after faulty_disarm. */
 void faulty_resume(void);
 
+/* From now on, pread fails with EIO for this byte of the file. NULL ends that. */
+void faulty_bad_sector(const char *path, long place);
+
 struct faulty_trial {
     const char *name;
     void (*prepare)(void);                 /* called without faults */
