@@ -150,7 +150,11 @@ static int digest_at(void *owner, uint64_t number, struct digest *digest)
 
 static void on_fsm_fatal(void *owner, const char *error_message)
 {
-    node_fatal_data(owner, "%s", error_message);
+    struct node *node = owner;
+    /* A single server's history can only contradict its own log. */
+    if (node->heartbeats.count == 0 && rejoin_is_single(node->options.dir))
+        node_damaged(node, "%s", error_message);
+    node_fatal_data(node, "%s", error_message);
 }
 
 static void on_newer(void *owner, const char *error_message)

@@ -17,9 +17,9 @@ static void report(struct node *node)
                      "the node and take it from a backup: livetea verify --backup FILE",
                      first.number, count);
     } else if (count > 0) {
-        node_healing(node, HEALING_EVENT, HEALING_REPAIRS,
-                     "Event %" PRIu64 " is damaged. The node looks for a copy on other nodes.",
-                     first.number);
+        node_healing(
+            node, HEALING_EVENT, HEALING_REPAIRS, "Event %" PRIu64 " is damaged.%s", first.number,
+            node->heartbeats.count == 0 ? "" : " The node looks for a copy on other nodes.");
     } else if (node->mender.reported != 0) {
         node_healing(node, HEALING_EVENT, HEALING_DONE,
                      "Event %" PRIu64 " was damaged. The history is sound again.",
@@ -120,9 +120,10 @@ void node_mended(struct node *node, int status)
     if (node->phase != NODE_RUNNING || status == ERR_DENIED || status == ERR_BUSY) return;
     if (status == ERR_UNREADABLE && has_nobody_a_copy(node)) {
         node_fatal(node, 3,
-                   "event %" PRIu64 " of the history in %s is damaged, and no other node has a "
-                   "copy. Take it from a backup: livetea verify --backup FILE",
-                   mender->mending.flaw.number, node->options.dir->path);
+                   "event %" PRIu64 " of the history in %s is damaged%s. "
+                   "Take it from a backup: livetea verify --backup FILE",
+                   mender->mending.flaw.number, node->options.dir->path,
+                   node->heartbeats.count == 0 ? "" : ", and no other node has a copy");
     }
     turn_to_next_flaw(node);
 }

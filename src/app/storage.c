@@ -14,6 +14,8 @@
 #include "store/event_store.h"
 #include "store/fault.h"
 #include "store/lmdb_file.h"
+#include "store/renew.h"
+#include "store/single_advice.h"
 
 enum { REBUILD_LOG_MS = 5000 };
 
@@ -40,19 +42,24 @@ static int rebuild(const struct storage *storage, struct errmsg *errmsg)
     return rv;
 }
 
-/* Ends the process before damaged data can spread. The message says how to repair the node. */
-static _Noreturn void end_damaged(struct storage *storage, const char *error_message)
+/* Ends the process before damaged data can spread. The message says how to repair the node.
+ * `remedy` applies if it is a single server. */
+static _Noreturn void end_damaged(struct storage *storage, const char *error_message,
+                                  enum remedy remedy)
 {
-    char rejoin[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
+    char advice[REJOIN_WORDS_MAX], text[REJOIN_WORDS_MAX + 1024];
     snprintf(storage->dir.node, sizeof storage->dir.node, "%s", storage->config->node.name);
-    data_dir_rejoin_words(&storage->dir, storage->config->cluster.advertise, rejoin);
-    snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
+    if (rejoin_is_single(&storage->dir))
+        single_advice(&storage->dir, remedy, advice);
+    else
+        data_dir_rejoin_words(&storage->dir, storage->config->cluster.advertise, advice);
+    snprintf(text, sizeof text, "%s. %s", error_message, advice);
     fatal(3, "data not usable", text);
 }
 
 void storage_note_damage(struct storage *storage, const char *error_message)
 {
-    if (!storage->config->cluster.heal) end_damaged(storage, error_message);
+    if (!storage->config->cluster.heal) end_damaged(storage, error_message, REMEDY_REBUILD);
     struct damage_msg msg = {.msg.kind = MSG_DAMAGED};
     errmsg_set(&msg.damage, "%s", error_message);
     mailbox_send(storage->main, mem_copy(&msg, sizeof msg));
@@ -74,9 +81,42 @@ static void on_fault(void *owner, const char *what)
     struct storage *storage = owner;
     struct errmsg reason, errmsg;
     errmsg_set(&reason, "the history in %s is damaged: %s", storage->dir.path, what);
-    if (!storage->dir.rejoin.is_possible) end_damaged(storage, reason.text);
+    if (!storage->config->cluster.heal) end_damaged(storage, reason.text, REMEDY_REBUILD);
     int rv = file_save(storage->history, "FAULT", slice_from(reason.text), &errmsg);
     fatal(1, "the node heals at its next start", rv == 0 ? reason.text : errmsg.text);
+}
+
+static int check_history(const struct storage *storage, struct errmsg *errmsg)
+{
+    struct event_store *store = NULL;
+    struct event_store_damage damage;
+    struct event_store_options options = {.dir = storage->history, .read_only = true};
+    int rv = lmdb_file_check(storage->history, NULL, NULL, &damage, errmsg);
+    if (rv == 0) rv = event_store_open(&store, &options, errmsg);
+    if (rv == 0) rv = event_store_verify(store, NULL, NULL, &damage, errmsg);
+    event_store_close(store);
+    return rv;
+}
+
+static int renew(struct storage *storage, const char *damage, struct errmsg *errmsg)
+{
+    struct renewal renewal = {.dir = storage->history};
+    struct errmsg reason;
+    event_store_close(storage->events);
+    storage->events = NULL;
+    /* If the file is sound, a new one would not help, and the node would renew it for ever. */
+    int rv = check_history(storage, errmsg);
+    if (rv == 0) end_damaged(storage, damage, REMEDY_REBUILD);
+    if (rv != ERR_DATA) return rv;
+    log_warn("repairing the history", "reason=\"%s\" note=\"the node starts after that\"",
+             errmsg->text);
+    checkpoint_forget(storage->dir.path);
+    rv = event_store_renew(&renewal, errmsg);
+    if (rv == 0) log_info("the history is repaired", "path=%s", storage->history);
+    if (rv != ERR_DATA) return rv;
+    errmsg_set(&reason, "the history in %s is damaged, and the node cannot repair it: %s",
+               storage->dir.path, errmsg->text);
+    end_damaged(storage, reason.text, renewal.needs_backup ? REMEDY_BACKUP : REMEDY_RESTORE);
 }
 
 int storage_heal(struct storage *storage, const char *damage, struct errmsg *errmsg)
@@ -84,9 +124,12 @@ int storage_heal(struct storage *storage, const char *damage, struct errmsg *err
     if (storage->events != NULL) checkpoint_forget(storage->dir.path);
     int rv = storage->events == NULL ? ERR_DATA : event_store_mend_tables(storage->events, errmsg);
     if (rv == 0) log_warn("derived tables were made again", "reason=\"%s\"", damage);
-    if (rv == 0 || rv == ERR_FULL) return rv;
-    if (!storage->dir.rejoin.is_possible) end_damaged(storage, damage);
-    return rejoin_begin(&storage->dir, false, damage, errmsg);
+    if (rv == ERR_FULL) return rv;
+    if (storage->dir.rejoin.is_possible)
+        return rv == 0 ? 0 : rejoin_begin(&storage->dir, false, damage, errmsg);
+    if (rv != 0) rv = renew(storage, damage, errmsg);
+    if (rv == 0) rejoin_note_repair(&storage->dir.rejoin, damage);
+    return rv;
 }
 
 /* Returns ERR_DATA, but only once, if on_fault has ended the last process. */
@@ -97,7 +140,7 @@ static int take_fault(const struct storage *storage, struct errmsg *errmsg)
     data_dir_path(&storage->dir, "history/FAULT", path, sizeof path);
     if (file_load(path, &reason, NULL) != 0) return 0;
     (void)unlink(path);
-    if (!storage->dir.rejoin.is_possible || reason.len == 0) return 0;
+    if (!storage->config->cluster.heal || reason.len == 0) return 0;
     return errmsg_fail(errmsg, ERR_DATA, "%.*s", (int)reason.len, reason.at);
 }
 
@@ -105,7 +148,8 @@ static int take_fault(const struct storage *storage, struct errmsg *errmsg)
 static int check_after_crash(const struct storage *storage, struct errmsg *errmsg)
 {
     struct event_store_damage damage;
-    if (!fault_has_crashed(storage->history)) return 0;
+    bool was_renewing = renewal_discard(storage->history);
+    if (!was_renewing && !fault_has_crashed(storage->history)) return 0;
     log_warn("checking the history after a crash", "note=\"the node starts after that\"");
     int rv = lmdb_file_check(storage->history, NULL, NULL, &damage, errmsg);
     if (rv == 0) fault_forget_crash(storage->history);
@@ -147,7 +191,7 @@ int storage_open(struct storage *storage, struct errmsg *errmsg)
                                      .has_others = joins || config->cluster.peers_count > 1};
     int rv = joins ? 0 : data_dir_check_parents(config->node.data_dir, errmsg);
     if (rv == 0) rv = rejoin_open(&storage->dir, &options, errmsg);
-    if (rv == ERR_FORMAT) end_damaged(storage, errmsg->text);
+    if (rv == ERR_FORMAT) end_damaged(storage, errmsg->text, REMEDY_RESTORE);
     if (rv == 0) rv = files_thread_check_dir(config, storage->dir.state == DATA_DIR_ALONE, errmsg);
     if (rv != 0) return rv;
 

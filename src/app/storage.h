@@ -1,5 +1,6 @@
 /* Opens a node's data directory, secret and event store, and decides what follows damage to the
- * store: new derived tables, a healing (store/rejoin.h), or exit code 3. */
+ * store: new derived tables, a healing (store/rejoin.h), a new file (store/renew.h), or exit
+ * code 3. */
 #pragma once
 #include "config/config.h"
 #include "config/secret.h"

@@ -24,8 +24,11 @@
 #include "offline/data_files.h"
 #include "offline/progress.h"
 #include "projections/checkpoint.h"
+#include "store/lmdb_file.h"
 #include "store/markers_file.h"
 #include "store/mend.h"
+#include "store/renew.h"
+#include "store/single_advice.h"
 
 enum { PATH_SIZE = 512, BATCH_EVENTS = 16 * 1024, ASIDE_MAX = 1000 };
 
@@ -45,7 +48,7 @@ struct recover {
     struct chat chat;
     struct data_files files;
     struct log_check_found raft;
-    bool is_raft_bad;
+    bool is_raft_bad, is_single;
     uint64_t after;       /* the store has the events of all raft entries up to this one */
     uint64_t index, last; /* the raft entry that is being applied, and the last one that can be */
     uint64_t taken;       /* events from the raft log */
@@ -57,18 +60,14 @@ struct recover {
 
 /* ---- checking the files ---- */
 
-static int open_history(struct recover *recover)
+static int open_store(struct recover *recover, const char *path)
 {
-    char path[PATH_SIZE];
     struct progress progress;
     struct event_store_damage damage;
-    data_dir_path(&recover->dir, "history", path, sizeof path);
-    bool is_there;
-    int rv = file_exists(path, &is_there, &recover->errmsg);
+    /* Without a file, the store begins empty, and the log may still have all events. */
+    bool has_pages = data_dir_used_bytes(&recover->dir, "history/data.mdb") > 0;
+    int rv = has_pages ? lmdb_file_check(path, NULL, NULL, &damage, &recover->errmsg) : 0;
     if (rv != 0) return rv;
-    if (!is_there)
-        return errmsg_fail(&recover->errmsg, ERR_DATA,
-                           "%s is missing: there is no history to begin with", path);
     rv = event_store_open(
         &recover->store,
         &(struct event_store_options){.dir = path, .is_offline = true, .may_heal = true},
@@ -82,6 +81,40 @@ static int open_history(struct recover *recover)
         checkpoint_forget(recover->dir.path);
         rv = event_store_rebuild(recover->store, NULL, NULL, &damage, &recover->errmsg);
     }
+    return rv;
+}
+
+static int renew(struct recover *recover, const char *path)
+{
+    char advice[REJOIN_WORDS_MAX];
+    struct renewal renewal = {.dir = path};
+    struct errmsg reason;
+    fprintf(recover->cli->err, "livetea recover: %s.\n", recover->errmsg.text);
+    event_store_close(recover->store);
+    recover->store = NULL;
+    checkpoint_forget(recover->dir.path);
+    int rv = event_store_renew(&renewal, &reason);
+    if (rv == 0) {
+        fprintf(recover->cli->err, "The history was copied without its bad pages.\n");
+        return open_store(recover, path);
+    }
+    if (rv != ERR_DATA) return errmsg_fail(&recover->errmsg, rv, "%s", reason.text);
+    single_advice(&recover->dir, renewal.needs_backup ? REMEDY_BACKUP : REMEDY_RESTORE, advice);
+    return errmsg_fail(&recover->errmsg, rv, "%s. %s", reason.text, advice);
+}
+
+static int open_history(struct recover *recover)
+{
+    char path[PATH_SIZE];
+    data_dir_path(&recover->dir, "history", path, sizeof path);
+    bool is_there;
+    int rv = file_exists(path, &is_there, &recover->errmsg);
+    if (rv != 0) return rv;
+    if (!is_there)
+        return errmsg_fail(&recover->errmsg, ERR_DATA,
+                           "%s is missing: there is no history to begin with", path);
+    rv = open_store(recover, path);
+    if (rv == ERR_DATA) rv = renew(recover, path);
     if (rv != 0) return rv;
     event_store_meta(recover->store, &recover->meta);
     return event_store_restore(recover->store, &recover->chat, &recover->errmsg);
@@ -141,8 +174,9 @@ static void tell_loss(const struct recover *recover)
         fprintf(out,
                 "This node was catching up: events %" PRIu64 " to %" PRIu64
                 " were never here, and later ones cannot be used without them. They are lost. "
-                "Another survivor may have more.\n",
-                meta->number + 1, recover->missing_to);
+                "%s may have more.\n",
+                meta->number + 1, recover->missing_to,
+                recover->is_single ? "A backup" : "Another survivor");
         return;
     }
     if (recover->is_raft_bad)
@@ -150,6 +184,7 @@ static void tell_loss(const struct recover *recover)
     else if (log_end > recover->last)
         fprintf(out, "Entries %" PRIu64 " to %" PRIu64 " of the raft log cannot be used.\n",
                 recover->last + 1, log_end);
+    if (recover->is_single) return;
     fprintf(out, "May be lost: messages that the other nodes had accepted, but that had not "
                  "reached this one.\n");
 }
@@ -160,11 +195,12 @@ static void tell(const struct recover *recover)
     LOCAL_BUF(text, 64);
     if (recover->meta.number > 0) clock_add_rfc3339(&text, recover->meta.at_ms, 0);
     FILE *out = recover->cli->out;
-    fprintf(out,
-            "This makes %s the start of a NEW cluster of one node, %s. Do it only if most nodes of "
-            "the old cluster are lost for good. Never start its other members again, even if they "
-            "come back.\n",
-            recover->dir.path, recover->dir.node);
+    fprintf(out, "This makes %s the start of a NEW cluster of one node, %s. %s.\n",
+            recover->dir.path, recover->dir.node,
+            recover->is_single
+                ? "It keeps the history, and begins a new raft log"
+                : "Do it only if most nodes of the old cluster are lost for good. Never start "
+                  "its other members again, even if they come back");
     if (recover->dir.state == DATA_DIR_REMOVED)
         fprintf(out, "This node was REMOVED from the old cluster: it does not have later "
                      "messages.\n");
@@ -321,6 +357,7 @@ static int recover_dir(struct recover *recover, bool yes)
             "%s belongs to a node that has never joined a cluster: it has no history.",
             recover->dir.path);
     }
+    recover->is_single = rejoin_is_single(&recover->dir);
     int rv = open_history(recover);
     if (rv == 0) rv = look_at_raft(recover);
     if (rv != 0) return data_failed(recover->args, rv, &recover->errmsg);

@@ -21,13 +21,15 @@
 #include "store/markers_file.h"
 #include "store/mend.h"
 #include "store/read_all.h"
+#include "store/renew.h"
+#include "store/single_advice.h"
 #include "store/sweep.h"
 
 enum { PATH_SIZE = 512 };
 
 static const struct option_spec verify_options[] = {
     DATA_DIR_ROW("The node's data directory."),
-    {.name = "rebuild", .help = "Make the derived tables again from the events, then check."},
+    {.name = "rebuild", .help = "Repair bad pages, make the derived tables again, then check."},
     {.name = "backup",
      .argument = "FILE",
      .help = "Replace damaged events by those of this backup, then rebuild and check."},
@@ -45,7 +47,8 @@ struct verify {
     struct log_check_found raft;
     struct event_store *store;
     struct event_meta meta;
-    struct flaw flaw; /* the first one */
+    struct flaw flaw;  /* the first one */
+    bool needs_backup; /* see struct renewal */
     struct data_files files;
     bool is_newer; /* some data needs a newer release, and no repair */
     bool is_bad[PARTS];
@@ -168,7 +171,6 @@ static int mend_from_backup(struct verify *verify, struct errmsg *errmsg)
                                      .on_event = on_backup_event,
                                      .owner = verify};
     chat_init(&chat, &no_limits);
-    event_store_find_flaws(verify->store);
     progress_begin(&progress, verify->cli, "backup");
     int rv = backup_read_head(backup);
     if (rv == 0) rv = backup_read(backup, &progress);
@@ -190,15 +192,48 @@ static int rebuild(struct verify *verify, struct event_store_damage *damage, str
     return rv;
 }
 
+static int on_copied(void *owner, struct event_store *store, struct errmsg *errmsg)
+{
+    struct verify *verify = owner;
+    verify->store = store;
+    int rv = verify->backup.file == NULL ? 0 : mend_from_backup(verify, errmsg);
+    verify->store = NULL;
+    return rv;
+}
+
+static int renew(struct verify *verify, struct event_store_damage *damage, struct errmsg *errmsg)
+{
+    char path[PATH_SIZE];
+    struct renewal renewal = {.dir = path, .on_copied = on_copied, .owner = verify};
+    data_dir_path(&verify->dir, "history", path, sizeof path);
+    event_store_close(verify->store);
+    verify->store = NULL;
+    checkpoint_forget(verify->dir.path);
+    int rv = event_store_renew(&renewal, errmsg);
+    verify->needs_backup = renewal.needs_backup;
+    if (rv != 0) return rv;
+    tell(verify, "pages", "the history was copied without its bad pages");
+    return open_history(verify, damage, errmsg);
+}
+
+static int open_and_repair(struct verify *verify, struct event_store_damage *damage,
+                           struct errmsg *errmsg)
+{
+    int rv = open_history(verify, damage, errmsg);
+    if (rv == ERR_DATA || (rv == 0 && event_store_find_flaws(verify->store) == ERR_DATA))
+        return renew(verify, damage, errmsg);
+    if (rv == 0 && verify->backup.file != NULL) rv = mend_from_backup(verify, errmsg);
+    return rv == 0 ? rebuild(verify, damage, errmsg) : rv;
+}
+
 static void look_at_history(struct verify *verify)
 {
     struct progress progress;
     struct event_store_damage damage = {.number = 0};
     struct errmsg errmsg;
     char count[GROUPED_SIZE];
-    int rv = open_history(verify, &damage, &errmsg);
-    if (rv == 0 && verify->backup.file != NULL) rv = mend_from_backup(verify, &errmsg);
-    if (rv == 0 && verify->must_rebuild) rv = rebuild(verify, &damage, &errmsg);
+    int rv = verify->must_rebuild ? open_and_repair(verify, &damage, &errmsg)
+                                  : open_history(verify, &damage, &errmsg);
     if (rv == 0) {
         progress_begin(&progress, verify->cli, "events");
         rv = event_store_verify(verify->store, progress_tell, &progress, &damage, &errmsg);
@@ -380,16 +415,29 @@ static void look_whether_they_fit(struct verify *verify)
 
 /* ---- the end ---- */
 
+/* Each command that fails names the next one to try. */
+static enum remedy remedy_of(const struct verify *verify)
+{
+    if (!verify->is_bad[PART_HISTORY]) return REMEDY_RECOVER;
+    if (!verify->must_rebuild) return REMEDY_REBUILD;
+    bool lacks_events = verify->needs_backup || verify->flaw.number != 0;
+    return lacks_events && verify->backup.file == NULL ? REMEDY_BACKUP : REMEDY_RESTORE;
+}
+
 static void tell_what_to_do(struct verify *verify)
 {
     char words[REJOIN_WORDS_MAX];
     bool only_derived = verify->is_derived_bad && !verify->is_bad[PART_RAFT];
-    if (verify->flaw.number != 0 && !verify->is_derived_bad && !verify->is_bad[PART_RAFT]) {
+    bool is_single = rejoin_is_single(&verify->dir);
+    bool must_restore = is_single && remedy_of(verify) == REMEDY_RESTORE;
+    if (verify->flaw.number != 0 && !verify->is_derived_bad && !verify->is_bad[PART_RAFT] &&
+        !must_restore) {
         fprintf(verify->cli->err,
-                "Event %" PRIu64 " is unreadable. A running node fetches it from another node, "
-                "and can go on without it if it is a message. To take it from a backup: livetea "
+                "Event %" PRIu64 " is unreadable. A running node %s"
+                "can go on without it if it is a message. To take it from a backup: livetea "
                 "verify --data-dir %s --backup FILE\n",
-                verify->flaw.number, verify->dir.path);
+                verify->flaw.number, is_single ? "" : "fetches it from another node, and ",
+                verify->dir.path);
         return;
     }
     if (only_derived) {
@@ -397,6 +445,11 @@ static void tell_what_to_do(struct verify *verify)
                 "The events are sound. Only tables that follow from them are damaged. Make these "
                 "again: livetea verify --data-dir %s --rebuild\n",
                 verify->dir.path);
+        return;
+    }
+    if (is_single) {
+        single_advice(&verify->dir, remedy_of(verify), words);
+        fprintf(verify->cli->err, "%s\n", words);
         return;
     }
     data_dir_rejoin_words(&verify->dir, "HOST:PORT", words);
@@ -430,11 +483,13 @@ static int look(struct verify *verify)
     }
     if (verify->has_failed) return CLI_REJECTED;
     if (verify->files.lacking > 0 && !verify->files.may_lack) {
-        fprintf(
-            verify->cli->err,
-            "The history is sound, and the node can start. It fetches these files if another "
-            "node has them. Otherwise take them from a backup with --files DIR. If the node "
-            "has a files.dir, name it with --files-dir. --without-files checks only the rest.\n");
+        fprintf(verify->cli->err,
+                "The history is sound, and the node can start. %s from a backup with "
+                "--files DIR. If the node has a files.dir, name it with --files-dir. "
+                "--without-files checks only the rest.\n",
+                rejoin_is_single(&verify->dir)
+                    ? "Take these files"
+                    : "It fetches these files if another node has them. Otherwise take them");
         return DATA_NOT_USABLE;
     }
     fprintf(verify->cli->out, "All is well.\n");
@@ -467,8 +522,8 @@ const struct cli_command verify_command = {
     .arguments = "[--data-dir DIR] [--rebuild] [--backup FILE] [--files DIR] [--without-files]",
     .summary = "checks all files of a stopped node",
     .help = "Checks all events, the tables derived from them, and the raft log with its metadata\n"
-            "and snapshot. Reports the first error in each, and what to do. --rebuild makes the\n"
-            "tables again if the events are sound. Checks each uploaded file against its digest.\n"
+            "and snapshot. Reports the first error in each, and what to do. --rebuild repairs\n"
+            "bad pages and makes the tables again. Checks each uploaded file against its digest.\n"
             "Exit: 0 all is well, 1 cannot read the files, or the node runs, 2 invalid option,\n"
             "3 damaged.",
     COMMAND_OPTIONS(verify_options),

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/log.h"
@@ -33,6 +34,7 @@ int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
     wire_put_u64(&bytes, rejoin->joined);
     wire_put_u64(&bytes, (uint64_t)rejoin->done_at_ms);
     wire_put_text(&bytes, slice_from(rejoin->reason));
+    wire_put_u64(&bytes, (uint64_t)rejoin->repaired_at_ms);
     return file_save_checked(rejoin->path, "REJOIN", &bytes, errmsg);
 }
 
@@ -58,7 +60,26 @@ static int load(struct data_dir *dir, struct errmsg *errmsg)
     rejoin->joined = wire_get_u64(&wire);
     rejoin->done_at_ms = (int64_t)wire_get_u64(&wire);
     wire_to_string(&wire, wire_get_text(&wire), rejoin->reason, sizeof rejoin->reason);
-    return wire.failed || rejoin->step > REJOIN_FETCHES ? ERR_FORMAT : 0;
+    if (wire.failed || rejoin->step > REJOIN_FETCHES) return ERR_FORMAT;
+    rejoin->repaired_at_ms = (int64_t)wire_get_u64(&wire); /* release 0.5.0 does not write it */
+    return 0;
+}
+
+void rejoin_note_repair(struct rejoin *rejoin, const char *reason)
+{
+    rejoin->done_at_ms = 0;
+    rejoin->repaired_at_ms = clock_wall_ms();
+    snprintf(rejoin->reason, sizeof rejoin->reason, "%s", reason);
+    (void)rejoin_save(rejoin, NULL); /* the log has it, too */
+}
+
+bool rejoin_is_single(const struct data_dir *dir)
+{
+    struct data_dir saved = {.lock_fd = -1};
+    if (dir->state == DATA_DIR_ALONE) return true;
+    memcpy(saved.path, dir->path, sizeof saved.path);
+    return load(&saved, NULL) == 0 && saved.rejoin.step == REJOIN_NONE &&
+           saved.rejoin.voters[0] == '\0' && !data_dir_lists_members(dir);
 }
 
 /* ---- deleting ---- */
@@ -97,6 +118,7 @@ int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct
               log_quote(quoted, sizeof quoted, slice_from(reason)));
     rejoin->step = REJOIN_ASKS;
     rejoin->was_empty = is_empty;
+    rejoin->repaired_at_ms = 0;
     snprintf(rejoin->reason, sizeof rejoin->reason, "%s", reason);
     rejoin->new_id = 0;
     (void)file_make_directory(rejoin->path); /* it may have been deleted just now */

@@ -42,6 +42,7 @@ struct rejoin {
     uint64_t new_id, joined; /* for the new VERSION */
     int64_t done_at_ms;      /* when the last healing ended; 0: never */
     char reason[REJOIN_REASON_MAX];
+    int64_t repaired_at_ms; /* when an only voter repaired its history; 0: not since a healing */
 };
 
 struct rejoin_options {
@@ -58,5 +59,10 @@ int rejoin_open(struct data_dir *dir, const struct rejoin_options *options, stru
  * This and the next function return 0 or ERR_IO. */
 int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct errmsg *errmsg);
 int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg);
+/* Records for the status that the node has repaired its history without other nodes. */
+void rejoin_note_repair(struct rejoin *rejoin, const char *reason);
+/* Do the directory's files show that its node is the only member? False if they cannot tell. For
+ * any thread, also without rejoin_open. */
+bool rejoin_is_single(const struct data_dir *dir);
 /* Takes the id, the cluster and `is_private` from VERSION. */
 void rejoin_follow_version(struct data_dir *dir);
