@@ -149,7 +149,7 @@ export const faults = {
   }, { count: 1, nodes: 5 }),
   alone: cutLinks(({ cluster }) => cluster.nodes.forEach(node => isolate(cluster, [node])), { count: 'all' }),
   loss: cutLinks(({ cluster }) => cluster.nodes.forEach(node => node.lose(0.3)), { count: 1, isWide: true }),
-  // Only on request. It lasts much longer than its limit, so that its end cannot hide a slow message.
+  // Only on request. It outlasts its limit by far, so that its end cannot hide a slow message.
   light_loss: cutLinks(({ cluster }) => cluster.nodes.forEach(node => node.lose(0.1)),
     { count: 1, isWide: true, isLong: true, holdMs: 30_000, limitMs: 5000 }),
   slow_link: cutLinks(({ nodes: [node] }) => node.slowDown('256kbit'), { count: 1 }),
