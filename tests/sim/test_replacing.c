@@ -354,6 +354,20 @@ static void a_leader_that_has_just_healed_can_be_removed_and_added(void **state)
     assert_votes(place);
 }
 
+static void a_node_that_has_just_healed_ends_if_it_is_only_removed(void **state)
+{
+    begin(3);
+    unsigned place = nodes_follower();
+    heal_until(place, HAS_LOG);
+    WAIT_FOR(try_change(CHANGE_REMOVE, place));
+    assert_int_equal(nodes_exit(place), 0);
+    nodes_start(place);
+    WAIT_FOR(try_change(CHANGE_ADD, place));
+    WAIT_FOR(try_change(CHANGE_PROMOTE, place));
+    simulation_run(&cluster, (uint64_t)3 * CHANCE_MS);
+    assert_votes(place);
+}
+
 static void a_node_that_is_damaged_after_its_removal_keeps_its_data(void **state)
 {
     begin(3);
@@ -563,6 +577,7 @@ int main(int argc, char **argv)
         TEST(a_new_id_proves_that_its_list_is_committed),
         TEST(booted_members_wait_if_a_former_id_has_a_newer_log),
         TEST(a_leader_that_has_just_healed_can_be_removed_and_added),
+        TEST(a_node_that_has_just_healed_ends_if_it_is_only_removed),
         TEST(an_image_from_before_raft_began_waits_after_a_boot),
         TEST(a_node_heals_again_if_all_others_forget_its_admission),
         TEST(a_command_does_not_admit_a_history_that_is_ahead),
