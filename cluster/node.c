@@ -105,6 +105,7 @@ static void on_link(void *owner, enum link_kind kind, uint64_t id, const char *s
         link_close(link);
         return;
     }
+    node_copies_reached(node);
     node_sync_members(node, clock_ms()); /* it may have become a member just now */
     if (!node_met(node, id, self)) {
         link_close(link);
@@ -297,11 +298,11 @@ static void begin(struct node *node)
 {
     switch (node->options.dir->state) {
     case DATA_DIR_FORMED: node_raft_start(node, false); break;
-    case DATA_DIR_ALONE: node_raft_start(node, true); break;
     case DATA_DIR_JOINING:
         node_enter(node, NODE_JOINING);
         log_info("asking to be let in", "self=%s join=\"%s\"", node->self, node->options.join);
         break;
+    case DATA_DIR_ALONE:
     case DATA_DIR_EMPTY:
     case DATA_DIR_FORMING:
         node_bootstrap_start(node);
@@ -341,6 +342,7 @@ int node_start(struct node **out, const struct node_options *options, struct err
     rv = transport_open(&node->transport, &transport, errmsg);
     if (rv != 0) goto fail;
 
+    node_copies_start(node);
     node->presence = presence_new();
     node_commands_start(node);
     node_gap_start(node);

@@ -7,7 +7,7 @@
  *   node_heartbeats, node_bootstrap, node_rollback, node_rivals, node_members, node_gap,
  *   node_rejoin, node_disk, node_wipe, node_commands, node_reach, node_problems, node_leader,
  *   node_append, node_clocks, node_bots, node_mend, node_raft_io, node_files, node_healing,
- *   node_state
+ *   node_copies, node_state
  *
  * A node goes through these phases:
  *
@@ -16,8 +16,8 @@
  *              +--------------+                                  ^
  *                             +---- stopped before it runs ------+
  *
- * The data directory (data_dir.h) decides how a node starts. FORMED and ALONE run at once. FORMING
- * forms a cluster, and so does EMPTY. JOINING joins one, and so does EMPTY with cluster.join.
+ * The data directory (data_dir.h) decides how a node starts. FORMED runs at once. FORMING forms a
+ * cluster, and so do EMPTY and ALONE. JOINING joins one, and so does EMPTY with cluster.join.
  * REMOVED does not start.
  */
 #pragma once
@@ -37,6 +37,7 @@
 #include "cluster/members/node_askers.h"
 #include "cluster/members/node_bootstrap.h"
 #include "cluster/members/node_change_request.h"
+#include "cluster/members/node_copies.h"
 #include "cluster/members/node_digests.h"
 #include "cluster/members/node_history.h"
 #include "cluster/members/node_join.h"
@@ -89,6 +90,7 @@ struct node {
     struct asking *asking;                      /* node_join.c */
     struct admissions *admissions;              /* node_admit.c */
     struct rejoining rejoining;                 /* node_rejoin.c */
+    struct copy_check copy_check;               /* node_copies.c */
     struct members members;                     /* node_members.c */
     struct changes *changes;                    /* node_change.c */
     struct change_requests requests;            /* node_change_request.c */

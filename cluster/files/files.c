@@ -181,6 +181,7 @@ void files_set_view(struct files *files, const struct files_view *view)
     if (view->members_count == 0) return;
     if (files->links == NULL) open_links(files);
     transport_set_cluster(files->transport, view->cluster);
+    transport_hold(files->transport, view->is_suspect);
     mesh_keep(files->links, is_member);
     for (size_t i = 0; i < view->members_count; i++) {
         if (view->members[i].id != view->id)

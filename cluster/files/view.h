@@ -12,6 +12,7 @@ struct files_view { /* compared with memcmp, so its padding is zeros */
     struct trusted_date date;
     uint64_t last_erasure; /* as in struct chat */
     bool is_rejoining;     /* it has kept its files, but lacks the events that list them */
+    bool is_suspect;       /* it may be a copy, and must open no link (node_copies.h) */
     size_t members_count;  /* including this node; 0 until the cluster has data format 3 */
     struct files_member {
         uint64_t id;

@@ -90,11 +90,26 @@ void node_rival_responded(struct node *node, const char *address,
     node->rivals.successor = member->id;
     log_error("this cluster was replaced",
               "by=%s note=\"livetea recover or restore made a new cluster there, so this node "
-              "accepts no messages. Save its history with livetea export --stale, then add it to "
-              "the new cluster with an empty directory. To keep this cluster instead, stop the new "
-              "one and restart this node\"",
+              "accepts no messages. To keep this cluster, stop the new one and restart this node. "
+              "To keep the new one, save this node's history with livetea export --stale, then add "
+              "it there with an empty directory\"",
               member->name);
     node_drop_readiness(node);
+}
+
+static void go_on(struct node *node)
+{
+    log_info("this cluster goes on", "peer=%s", node_name_of(node, node->rivals.successor));
+    node->rivals.successor = 0;
+    node_changed(node);
+}
+
+/* A damaged node of the new cluster names that cluster, and has not given it up. */
+void node_rivals_heard(struct node *node, const struct membership_question *question)
+{
+    const struct neighbour *member = member_at(node, self_address(question->self));
+    bool is_emptied = question->is_healing && !cluster_id_is_set(question->former.cluster);
+    if (is_emptied && member != NULL && member->id == node->rivals.successor) go_on(node);
 }
 
 void node_rivals_tick(struct node *node, bool is_leaderless, uint64_t now_ms)
@@ -102,10 +117,7 @@ void node_rivals_tick(struct node *node, bool is_leaderless, uint64_t now_ms)
     if (is_leaderless) node->rivals.leaderless_ms = now_ms;
     if (!node_is_superseded(node)) return;
     const struct neighbour *member = heartbeats_know(&node->heartbeats, node->rivals.successor);
-    if (member != NULL && !neighbour_is_up(member)) return;
-    log_info("this cluster goes on", "peer=%s", node_name_of(node, node->rivals.successor));
-    node->rivals.successor = 0;
-    node_changed(node);
+    if (member == NULL || neighbour_is_up(member)) go_on(node);
 }
 
 /* ---- status ---- */

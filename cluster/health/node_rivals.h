@@ -7,7 +7,10 @@
  *   the new cluster   goes on. The node that is asked reports the asker for RIVAL_FRESH_MS.
  *   an old member     is superseded: it drops raft's messages and rejects commands. It changes no
  *                     data, so a backup can still save the messages that only it has. This lasts
- *                     until it restarts, or until the real member is back.
+ *                     until it restarts, until the real member is back, or until an emptied node
+ *                     asks to heal from that address.
+ *
+ * A restored node does not begin beside a majority that it can reach (node_copies.h).
  *
  * The new cluster wins because the operator has declared the old one lost. A node is superseded
  * only if all of this holds:
@@ -47,6 +50,8 @@ void node_rival_asked(struct node *node, const struct membership_question *quest
 /* Another cluster has answered at `address`. */
 void node_rival_responded(struct node *node, const char *address,
                           const struct membership_response *response);
+/* Call it with each question. */
+void node_rivals_heard(struct node *node, const struct membership_question *question);
 /* `is_leaderless`: this node has been without a leader for longer than an election takes. */
 void node_rivals_tick(struct node *node, bool is_leaderless, uint64_t now_ms);
 

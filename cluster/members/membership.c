@@ -75,6 +75,7 @@ void membership_response_encode(struct buf *out, const struct membership_respons
         wire_put_long_text(out, slice_from(response->members[i].self));
     }
     wire_put_text(out, slice_from(response->error_message));
+    if (response->verdict == MEMBERSHIP_PROBED) wire_put_long_text(out, slice_from(response->self));
     if (response->claims_history)
         buf_append(out, &response->first_digest, sizeof response->first_digest);
 }
@@ -89,7 +90,7 @@ int membership_response_decode(struct membership_response *response, struct slic
     get_text(&wire, wire_get_text(&wire), response->cluster_name, sizeof response->cluster_name);
     response->index = wire_get_u64(&wire);
     uint8_t count = wire_get_u8(&wire);
-    if (version != MEMBERSHIP_VERSION || verdict > MEMBERSHIP_CONTRADICTS || count > MEMBERS_MAX)
+    if (version != MEMBERSHIP_VERSION || verdict > MEMBERSHIP_PROBED || count > MEMBERS_MAX)
         return ERR_FORMAT;
     response->verdict = (enum membership_verdict)verdict;
     response->members_count = count;
@@ -99,6 +100,7 @@ int membership_response_decode(struct membership_response *response, struct slic
         get_self(&wire, response->members[i].self);
     }
     get_text(&wire, wire_get_text(&wire), response->error_message, sizeof response->error_message);
+    if (verdict == MEMBERSHIP_PROBED) get_self(&wire, response->self);
     response->claims_history = !wire.failed && wire.rest.len >= sizeof response->first_digest;
     if (response->claims_history)
         wire_copy(&wire, &response->first_digest, sizeof response->first_digest);

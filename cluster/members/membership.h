@@ -14,6 +14,10 @@
  * in which the other node knows itself. That is final, because lists follow one another in the
  * log.
  *
+ * Probes: A node that may be a copy asks without saying who it is (node_copies.h). Its probe has a
+ * random id, and no cluster, name, address or data format. So releases up to 0.5.0 do not remember
+ * it either. They respond with MEMBERSHIP_WAIT and their members.
+ *
  *   question   version u8 = 1 | raft id u64 | cluster 16 (zeros: none yet) | joined u64
  *              | name=host:port long text | newest data format that it reads u8
  *              | only with is_healing: former cluster 16, number u64, digest 16
@@ -21,6 +25,7 @@
  *   answer     version u8 = 1 | verdict u8 | cluster 16 | cluster name text
  *              | index of the list of members u64 | members u8
  *              | for each: id u64, role u8, name=host:port long text | sentence text
+ *              | only with MEMBERSHIP_PROBED: its own name=host:port long text
  *              | only with claims_history: digest of the first event 16
  *
  * Before each is its length u32, at most MEMBERSHIP_BYTES_MAX. A long text begins with its length
@@ -37,6 +42,7 @@
 #include "store/rejoin.h"
 
 enum { MEMBERSHIP_VERSION = 1, MEMBERSHIP_BYTES_MAX = 16 * 1024 };
+#define MEMBERSHIP_NOBODY "=" /* name=host:port in a probe */
 
 enum membership_verdict {
     MEMBERSHIP_WAIT,     /* not a member yet, or unknown; ask again */
@@ -44,9 +50,11 @@ enum membership_verdict {
     MEMBERSHIP_REMOVED,  /* no longer a member */
     MEMBERSHIP_FOREIGN,  /* a member of another cluster */
     /* Only for a healing node, because release 0.4.0 does not know them: */
-    MEMBERSHIP_HEALS,      /* it may replace its former id; ask again */
-    MEMBERSHIP_DELAYED,    /* the same, but it has done so a short time ago */
-    MEMBERSHIP_CONTRADICTS /* it has events that the cluster lacks, and must keep them */
+    MEMBERSHIP_HEALS,       /* it may replace its former id; ask again */
+    MEMBERSHIP_DELAYED,     /* the same, but it has done so a short time ago */
+    MEMBERSHIP_CONTRADICTS, /* it has events that the cluster lacks, and must keep them */
+    /* Only for a probe: */
+    MEMBERSHIP_PROBED
 };
 
 struct membership_question {
@@ -75,6 +83,7 @@ struct membership_response {
     struct listed_member members[MEMBERS_MAX];
     char error_message[200]; /* for people: why the node has to wait */
     uint32_t format;         /* the cluster's data format; for membership_judge, not sent */
+    char self[SELF_SIZE];    /* the responder's name=host:port; sent with MEMBERSHIP_PROBED */
     /* With MEMBERSHIP_FOREIGN: the answering cluster works without the asker, and continues the
      * history that begins with first_digest (node_rivals.h). Release 0.2.0 never claims that. */
     bool claims_history;
@@ -93,6 +102,11 @@ void membership_judge(struct membership_response *response,
 
 /* Does the response list a member with this name=host:port, under any id? */
 bool membership_lists(const struct membership_response *response, const char *self);
+
+static inline bool membership_is_probe(const struct membership_question *question)
+{
+    return strcmp(question->self, MEMBERSHIP_NOBODY) == 0;
+}
 
 /* Is its program too old to read the cluster's data? Then it is not let in. */
 static inline bool membership_is_too_old(const struct membership_response *response,

@@ -327,6 +327,7 @@ bool node_bootstrap_step(struct node *node)
     const char *waits_for;
     struct errmsg errmsg;
     if (node->founding.founders_count == 1 && node_may_be_emptied(node)) return false;
+    if (node_looks_for_cluster(node)) return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *other = &node->heartbeats.neighbours[i];
         others[i] = (struct bootstrap_peer){.name = other->name,

@@ -23,6 +23,8 @@ enum {
     FORMING_SOON_MS = 30 * 1000,   /* until a forming node asks more rarely */
     FORMING_RARELY_MS = 15 * 1000, /* between two of these later questions */
     LEADER_ASKS_MS = 5000,         /* between two questions of a leader, or to it */
+    PROBE_SOON_MS = 30 * 1000,     /* until a node that nobody reaches probes more rarely */
+    PROBE_RARELY_MS = 2000,        /* between two of these later probes */
     STRAY_LOG_MS = 30 * 1000       /* between two log lines about questions from non-members */
 };
 
@@ -31,6 +33,7 @@ struct inquiry { /* a question and its response, from us or to us */
     struct inquiry *next, *prev;
     bool is_ours;        /* we asked */
     bool is_to_stranger; /* we asked a node of another cluster, which is not on our list */
+    bool is_probe;       /* we asked without saying who we are */
     struct dial dial;
     struct link *link;           /* NULL until connected */
     uint64_t until_ms;           /* the deadline, once connected */
@@ -40,12 +43,14 @@ struct inquiry { /* a question and its response, from us or to us */
 struct asking {
     struct node *node;
     struct inquiry *inquiries;
-    size_t served;                        /* inquiries that are not ours */
-    uint64_t asked_ms;                    /* when we last asked */
-    uint64_t responded_ms;                /* when we last got a response */
-    uint64_t logged_ms;                   /* when we last logged that nobody answers */
-    uint64_t silent_ms;                   /* how long we wait before we log that again */
-    uint64_t stray_logged_ms;             /* when we last logged a question from a non-member */
+    size_t served;            /* inquiries that are not ours */
+    uint64_t asked_ms;        /* when we last asked */
+    uint64_t probed_ms;       /* when we last sent probes */
+    uint64_t followed_ms;     /* when we last probed the members that a response listed */
+    uint64_t responded_ms;    /* when we last got a response */
+    uint64_t logged_ms;       /* when we last logged that nobody answers */
+    uint64_t silent_ms;       /* how long we wait before we log that again */
+    uint64_t stray_logged_ms; /* when we last logged a question from a non-member */
     struct membership_response admission; /* the response that lets us in; index 0: none yet */
 };
 
@@ -140,25 +145,35 @@ static void log_unanswered(struct asking *asking, const char *where, const struc
     node_changed(node);
 }
 
-static void on_dialed(struct dial *dial, struct link *link, int status)
+static struct membership_question make_question(const struct inquiry *inquiry)
 {
-    struct inquiry *inquiry = dial->owner;
     const struct node *node = inquiry->asking->node;
-    if (status != 0) {
-        log_debug("nobody to ask", "where=%s reason=\"%s\"", inquiry->where, uv_strerror(status));
-        log_unanswered(inquiry->asking, inquiry->where, dial, status);
-        end(inquiry);
-        return;
-    }
     struct membership_question question = {
         .id = node->id, .joined = node_joined(node), .formats_max = DATA_FORMAT_NEWEST};
-    inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     if (inquiry->is_to_stranger) question.joined = 0; /* or it would report a rival */
     memcpy(question.cluster, asked_about(node), sizeof question.cluster);
     snprintf(question.self, sizeof question.self, "%s", node->self);
     if (node->raft_is_open) question.log_end = node_log_end(node);
     question.is_healing = node_former_history(node) != NULL;
     if (!node->options.dir->rejoin.was_empty) question.former = node->options.dir->rejoin.former;
+    return question;
+}
+
+static void on_dialed(struct dial *dial, struct link *link, int status)
+{
+    struct inquiry *inquiry = dial->owner;
+    const struct node *node = inquiry->asking->node;
+    bool is_own_address = strcmp(inquiry->where, node->options.advertise) == 0;
+    if (status != 0) {
+        log_debug("nobody to ask", "where=%s reason=\"%s\"", inquiry->where, uv_strerror(status));
+        if (!is_own_address) log_unanswered(inquiry->asking, inquiry->where, dial, status);
+        end(inquiry);
+        return;
+    }
+    inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
+    inquiry->is_probe = is_own_address || node_is_suspect(node);
+    struct membership_question question =
+        inquiry->is_probe ? node_probe(node) : make_question(inquiry);
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);
@@ -167,10 +182,9 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
 }
 
 /* Returns NULL if no new question is needed. */
-static struct inquiry *ask_one(struct asking *asking, const char *address)
+static struct inquiry *call(struct asking *asking, const char *address)
 {
     struct inquiry *other;
-    if (strcmp(address, asking->node->options.advertise) == 0) return NULL;
     DL_FOREACH(asking->inquiries, other) {
         if (other->is_ours && strcmp(other->where, address) == 0) return NULL;
     }
@@ -179,6 +193,12 @@ static struct inquiry *ask_one(struct asking *asking, const char *address)
     inquiry->dial = (struct dial){.owner = inquiry, .on_dialed = on_dialed};
     transport_dial(asking->node->transport, &inquiry->dial, LINK_ASK, 0, inquiry->where);
     return inquiry;
+}
+
+/* The same, but skips this node's own address. */
+static struct inquiry *ask_one(struct asking *asking, const char *address)
+{
+    return strcmp(address, asking->node->options.advertise) == 0 ? NULL : call(asking, address);
 }
 
 static void ask_all(struct node *node, uint64_t now_ms)
@@ -254,6 +274,15 @@ static void ask_refusing(struct node *node, uint64_t now_ms)
         if (must_ask && is_due(&other->asked_ms, now_ms, ASK_EVERY_MS))
             ask_one(node->asking, other->address);
     }
+}
+
+static void probe(struct node *node, uint64_t now_ms)
+{
+    uint64_t every_ms = PROBE_RARELY_MS;
+    if (now_ms - node->started_ms < PROBE_SOON_MS) every_ms = ASK_EVERY_MS;
+    if (!is_due(&node->asking->probed_ms, now_ms, every_ms)) return;
+    if (!node->copy_check.is_reached) call(node->asking, node->options.advertise);
+    if (node_is_suspect(node)) ask_all(node, now_ms);
 }
 
 /* ---- handling answers ---- */
@@ -386,13 +415,48 @@ static void on_response_member(struct node *node, const char *where,
         node_was_removed(node);
 }
 
+/* The members call each address that they list, so this one does not lead here. */
+static void note_unreached(struct node *node, const char *where,
+                           const struct membership_response *response)
+{
+    if (!membership_lists(response, node->self)) return;
+    log_unanswered(node->asking, where, &(struct dial){.stage = DIAL_HELD}, UV_EAGAIN);
+}
+
+/* The responder may be an old image of a single server, which waits only briefly to be asked. */
+static void ask_soon(struct node *node)
+{
+    node->asking->asked_ms = 0;
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        node->heartbeats.neighbours[i].asked_ms = 0;
+}
+
+/* A restored node must count the voters, and its settings may name only some of them. */
+static void on_response_probe(struct node *node, const char *where,
+                              const struct membership_response *response)
+{
+    bool was_suspect = node_is_suspect(node);
+    node_copies_answered(node, where, response);
+    if (was_suspect && !node_is_suspect(node)) ask_soon(node);
+    if (node->phase == NODE_JOINING && node_is_suspect(node)) note_unreached(node, where, response);
+    if (!node_looks_for_cluster(node) || response->index == 0) return;
+    if (!is_due(&node->asking->followed_ms, clock_ms(), ASK_EVERY_MS)) return;
+    for (size_t i = 0; i < response->members_count; i++)
+        ask_one(node->asking, self_address(response->members[i].self));
+}
+
 static int on_response(struct inquiry *inquiry, struct slice frame)
 {
     struct node *node = inquiry->asking->node;
     struct membership_response response;
     int rv = membership_response_decode(&response, frame);
     if (rv != 0) return rv;
-    if (node->is_silent || node_rejoin_if_emptied(node, &response)) return 0;
+    if (node->is_silent) return 0;
+    if (inquiry->is_probe) {
+        on_response_probe(node, inquiry->where, &response);
+        return 0;
+    }
+    if (node_rejoin_if_emptied(node, &response)) return 0;
     inquiry->asking->responded_ms = clock_ms();
     inquiry->asking->silent_ms = 0;
     if (node->phase == NODE_JOINING) on_response_joining(node, inquiry->where, &response);
@@ -459,6 +523,14 @@ static void take_address(struct node *node, const struct membership_question *qu
     }
 }
 
+static void respond(struct inquiry *inquiry, const struct membership_response *response)
+{
+    LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
+    wire_put_u32(&frame, 0);
+    membership_response_encode(&frame, response);
+    put_frame(inquiry, &frame); /* if this fails, the node asks again */
+}
+
 static int on_question(struct inquiry *inquiry, struct slice bytes)
 {
     struct node *node = inquiry->asking->node;
@@ -466,6 +538,15 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
     struct membership_response response;
     int rv = membership_question_decode(&question, bytes);
     if (rv != 0) return rv;
+    if (!node_copies_asked(node, &question)) return 0;
+    if (membership_is_probe(&question)) {
+        fill_response(node, &response);
+        response.verdict = MEMBERSHIP_PROBED;
+        memcpy(response.self, node->self, sizeof response.self);
+        respond(inquiry, &response);
+        return 0;
+    }
+    node_rivals_heard(node, &question);
     node_members_asked(node, &question);
     node_rollback_asked(node, &question);
     ask_back(node, &question);
@@ -488,10 +569,7 @@ static int on_question(struct inquiry *inquiry, struct slice bytes)
         log_info("a node asked whether it is a member", "peer=%s answer=%s", question.self,
                  response.verdict == MEMBERSHIP_REMOVED ? "removed" : "of_another_cluster");
     }
-    LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
-    wire_put_u32(&frame, 0);
-    membership_response_encode(&frame, &response);
-    put_frame(inquiry, &frame); /* if this fails, the node asks again */
+    respond(inquiry, &response);
     return 0;
 }
 
@@ -556,6 +634,7 @@ void node_asking_tick(struct node *node, uint64_t now_ms)
     DL_FOREACH_SAFE(node->asking->inquiries, inquiry, next) {
         if (inquiry->link != NULL && now_ms >= inquiry->until_ms) end(inquiry);
     }
+    probe(node, now_ms);
     bool is_lost =
         node->phase == NODE_RUNNING && !node->members.is_removed && has_lost_its_leader(node);
     uint64_t since_ms = now_ms - node->asking->asked_ms;
@@ -580,6 +659,7 @@ void node_asking_start(struct node *node)
     const struct data_dir *dir = node->options.dir;
     bool knows_nobody = dir->state == DATA_DIR_JOINING || dir->rejoin.step == REJOIN_FETCHES;
     if (!knows_nobody) node->asking->asked_ms = clock_ms();
+    if (!node->copy_check.is_reached) call(node->asking, node->options.advertise);
 }
 
 void node_asking_close(struct node *node)

@@ -3,6 +3,7 @@
  *
  * These nodes ask:
  *
+ *   suspect     as a joining node, but only with probes, because it may be a copy (node_copies.h)
  *   joining     every ASK_EVERY_MS, all addresses of cluster.join and all members that it knows.
  *               A healing node also asks its peers, its former voters, and members that ask it.
  *   leaderless  a member that has heard no leader for some time asks the same way, as it may have

@@ -120,7 +120,7 @@ static void start_member(struct member *member, const char *name, const char *jo
                                                .name = name,
                                                .cluster_name = "fuzz",
                                                .listen = "127.0.0.1:0",
-                                               .advertise = "127.0.0.1:1",
+                                               .advertise = "127.0.0.1:0",
                                                .http_url = "http://127.0.0.1:1",
                                                .version = "0.1.0",
                                                .join = join,

@@ -111,7 +111,7 @@ static void start_node(void)
                                           .name = "n1",
                                           .cluster_name = "fuzz",
                                           .listen = "127.0.0.1:0",
-                                          .advertise = "127.0.0.1:1",
+                                          .advertise = "127.0.0.1:0",
                                           .http_url = "http://127.0.0.1:1",
                                           .version = "0.1.0",
                                           .peers = house.peers,

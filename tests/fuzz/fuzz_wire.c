@@ -52,7 +52,7 @@ static void read_answer(struct slice bytes)
     struct membership_response response, again;
     struct buf out;
     if (membership_response_decode(&response, bytes) != 0) return;
-    FUZZ_HOLDS(response.members_count <= MEMBERS_MAX && response.verdict <= MEMBERSHIP_CONTRADICTS);
+    FUZZ_HOLDS(response.members_count <= MEMBERS_MAX && response.verdict <= MEMBERSHIP_PROBED);
     FUZZ_HOLDS(is_ended(response.cluster_name, sizeof response.cluster_name));
     FUZZ_HOLDS(is_ended(response.error_message, sizeof response.error_message));
     for (size_t i = 0; i < response.members_count; i++)

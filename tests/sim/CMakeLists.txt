@@ -37,7 +37,8 @@ add_library(livetea_simulation OBJECT ../lib/faulty_io.c ../../src/offline/fresh
     computer.c computer_counts.c computer_files.c bad_events.c data_faults.c healings.c ledger.c
     dates.c directory.c disk_log.c faults.c file_disk.c file_faults.c forming.c
     lines.c loop.c names.c network.c nodes.c operator.c pages.c process.c raft_disk.c restoring.c
-    remains.c rooms.c run.c schedule.c simulation.c sockets.c team.c tourist.c uploads.c users.c)
+    remains.c rooms.c run.c schedule.c simulation.c sockets.c team.c tourist.c twins.c uploads.c
+    users.c)
 target_include_directories(livetea_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(livetea_simulation PUBLIC livetea_cluster livetea_oracle livetea_compiler
     livetea_callbacks PkgConfig::RAFT PkgConfig::CRYPTO PkgConfig::CMOCKA)
@@ -47,12 +48,13 @@ foreach(function
         getaddrinfo scan_forget_beginning                                  # names.c, raft_disk.c
         write ftruncate fsync unlink link mkdir statvfs file_list nftw     # file_disk.c
         change_allowed                                                     # checker_files.c
+        node_looks_for_cluster                                             # restoring.c
         fallocate formats_common propose_pump)                             # computer.c
     target_link_options(livetea_simulation PUBLIC -Wl,--wrap=${function})
 endforeach()
 foreach(name simulation mutations scenarios marker_sync members nodes unfit first_start troubles
         copies images stand_bys leading failover messages disk_errors rivals upgrade file_copies
-        ledger excuses)
+        ledger excuses twins)
     livetea_sim_test(${name})
     target_link_libraries(test_${name} PRIVATE livetea_simulation)
 endforeach()
@@ -80,7 +82,7 @@ endforeach()
 # a scenario as the test of a fault. Each seed must notice a mutation. After such a change, run
 # those of tests/mutations/seeds.txt, and replace each seed that no longer does.
 foreach(seed 11383 17004 29226 32281 500224 501962 509800 514332 518073 518672 700818)
-    add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed})
+    add_test(NAME sim.seed_${seed} COMMAND soak --seed ${seed} --no-twins)
     set_tests_properties(sim.seed_${seed} PROPERTIES LABELS sim TIMEOUT 900)
     livetea_tier(nodes sim.seed_${seed})
 endforeach()

@@ -415,7 +415,7 @@ static void start(void *argument)
         .date = trusted_date_load(computer->path, last_ms),
         .name = computer->name,
         .cluster_name = "simulated",
-        .listen = ":7000",
+        .listen = simulation->has_twins ? ":7000" : computer->address,
         .advertise = computer->address,
         .http_url = "http://tea.example",
         .version = "0.2.0",
@@ -475,7 +475,7 @@ static void clean_up(struct computer *computer, bool is_killed, bool is_power_lo
     computer->unstored = NULL;
     computer->unstored_count = computer->unstored_size = 0;
     computer->is_storing = false;
-    network_process_ended(&simulation->network, &computer->process, is_power_loss);
+    network_process_ended(network_simulated(), &computer->process, is_power_loss);
     raft_disk_detach(&computer->disk);
     process_end(&computer->process);
     users_node_ended(simulation->users, computer);
@@ -486,10 +486,11 @@ static void check_exit(const struct computer *computer)
 {
     struct simulation *simulation = computer->simulation;
     bool is_removed = strstr(computer->last_words, "was removed from") != NULL;
+    bool is_odd = computer->is_odd && strstr(computer->last_words, "machine is a copy") == NULL;
     bool is_right = computer->exit_code <= 0 ||
                     (computer->exit_code < 3 && ledger_may_fail(computer)) ||
                     computer->exit_code == OUT_OF_MEMORY ||
-                    (computer->exit_code == 3 && (computer->is_odd || is_removed));
+                    (computer->exit_code == 3 && (is_odd || is_removed));
     if (is_right || simulation->complaint[0] != '\0') return;
     if (computer->exit_code == 3) ledger_blame_leader(simulation);
     snprintf(simulation->complaint, sizeof simulation->complaint, "%s exits %d: %s", computer->name,

@@ -8,6 +8,7 @@
 #include "data_faults.h"
 #include "faulty_io.h"
 #include "operator.h"
+#include "twins.h"
 
 enum {
     NOTICED_MS = 4000,     /* until nodes know of a fault */
@@ -191,6 +192,7 @@ void fault_begin(struct simulation *simulation, enum fault_kind kind)
 {
     unsigned count = operator_count(simulation), place = choose_victim(simulation);
     struct computer *victim = &simulation->computers[place];
+    if (simulation->has_twins) twins_strike(victim);
     trace(&simulation->schedule, "---- %s (%s)", fault_names[kind], victim->name);
     bool strikes_later =
         kind == FAULT_DISK_ERROR || kind == FAULT_CRASH || kind == FAULT_FILE_ERROR;

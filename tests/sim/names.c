@@ -3,6 +3,7 @@
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
 #include "loop.h"
@@ -11,7 +12,7 @@
 static bool find_address(const char *host, struct in_addr *address)
 {
     unsigned n;
-    if (host == NULL) host = "0.0.0.0";
+    if (host == NULL || strcmp(host, "::") == 0) host = "0.0.0.0";
     if (inet_pton(AF_INET, host, address) == 1) return true;
     const struct network *network = network_simulated();
     if (sscanf(host, "tea-%u.example", &n) != 1 || n == 0 || n > network->count) return false;

@@ -17,7 +17,8 @@
 #include "process.h"
 
 enum { COMPUTERS_MAX = 8 };
-#define SUBNET 0x0a000000u /* 10.0.0.0 */
+enum { TWIN_PLACE = COMPUTERS_MAX, PLACES }; /* no address leads to a twin (twins.h) */
+#define SUBNET 0x0a000000u                   /* 10.0.0.0 */
 
 struct line { /* from one computer to another */
     bool is_cut;
@@ -31,13 +32,13 @@ struct socket;
 
 struct network {
     struct schedule *schedule;
-    struct process *processes[COMPUTERS_MAX];
+    struct process *processes[PLACES];
     unsigned count;
-    struct line lines[COMPUTERS_MAX][COMPUTERS_MAX]; /* from, to */
+    struct line lines[PLACES][PLACES]; /* from, to */
     struct socket *sockets;
     uint64_t sockets_made;
-    unsigned moves[COMPUTERS_MAX]; /* how often it got another address */
-    unsigned lookup_ms;            /* until a name is found */
+    unsigned moves[PLACES]; /* how often it got another address */
+    unsigned lookup_ms;     /* until a name is found */
 };
 
 void network_init(struct network *network, struct schedule *schedule);

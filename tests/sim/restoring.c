@@ -56,6 +56,15 @@ static int make_directory(struct restoring *restoring, const char *path,
     return rv == 0 ? fresh_dir_finish(restoring->dir, &restoring->errmsg) : rv;
 }
 
+/* Seeds without twins skip this wait, so that the pinned ones keep their course. */
+WRAP(bool, node_looks_for_cluster, const struct node *node);
+bool __wrap_node_looks_for_cluster(const struct node *node)
+{
+    const struct simulation *simulation = ((const struct computer *)process_now())->simulation;
+    bool is_skipped = simulation->ledger != NULL && !simulation->has_twins;
+    return !is_skipped && __real_node_looks_for_cluster(node);
+}
+
 void restore_backup(struct simulation *simulation)
 {
     char path[128], files[140];
@@ -88,6 +97,9 @@ void restore_backup(struct simulation *simulation)
     ledger_new_cluster(simulation);
     simulation->restored++;
     computer_start(first);
+    while (first->process.is_running && first->dir.state == DATA_DIR_ALONE &&
+           !simulation->schedule.is_halted)
+        simulation_run(simulation, HEARTBEAT_MS);
 }
 
 bool restore_in_place(struct computer *computer)

@@ -310,6 +310,7 @@ static void begin(struct simulation *simulation, const struct run_options *optio
     simulation_init(simulation, options->seed, founders, draw_chance(&chance, 40));
     simulation->schedule.traces = options->traces;
     simulation->mistake = options->mistake;
+    simulation->has_twins = options->has_twins;
     simulation->window = window;
     simulation->keep_log = keep_log;
     simulation->disk_ms = disks[draw(&chance, 8)];

@@ -6,6 +6,7 @@ struct run_options {
     uint64_t seed;
     enum mistake mistake;
     bool traces;
+    bool has_twins; /* twins.h */
     enum { FILES_BY_SEED, FILES_ALWAYS, FILES_NEVER } files;
     bool stays_open; /* accounts are not enabled, whatever the seed says */
 };

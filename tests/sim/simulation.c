@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "checker_files.h"
 #include "cluster/node_state.h"
+#include "twins.h"
 
 static void add_computer(struct simulation *simulation)
 {
@@ -49,6 +50,7 @@ void simulation_init(struct simulation *simulation, uint64_t seed, unsigned foun
 
 void simulation_close(struct simulation *simulation)
 {
+    twins_end(simulation);
     for (unsigned i = 0; i < simulation->count; i++)
         computer_kill(&simulation->computers[i], true);
     schedule_close(&simulation->schedule);
@@ -58,6 +60,7 @@ void simulation_close(struct simulation *simulation)
         mem_free(asked);
     }
     network_close(&simulation->network);
+    twins_free(simulation);
     for (unsigned i = 0; i < simulation->count; i++)
         computer_free(&simulation->computers[i]);
     known_files_free(simulation);

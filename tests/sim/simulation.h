@@ -44,6 +44,7 @@ enum file_fact { FILE_FACT_TABLE(FILE_FACT_ENUM) FILE_FACTS };
 #undef FILE_FACT_ENUM
 
 struct known_file;
+struct twin;
 struct users;
 
 /* A request of the operator. It outlives the process that it was sent to. */
@@ -65,6 +66,7 @@ struct simulation {
     struct users *users;   /* may be NULL */
     struct oracle *oracle; /* may be NULL */
     struct ledger *ledger; /* may be NULL */
+    struct twin *twin;     /* twins.h; may be NULL */
     struct operator_request *asked;
     struct known_file *files; /* checker_files.h */
     enum mistake mistake;
@@ -76,6 +78,7 @@ struct simulation {
     bool is_lost;            /* at some time all data is lost, and a backup is restored */
     bool has_accounts;       /* the operator enables accounts after some commands */
     bool has_files;          /* nodes run cluster/files/files.h */
+    bool has_twins;          /* nodes listen on all addresses, and twins.h starts copies */
     bool has_bad_events;     /* some store has had a bad bit */
     int64_t uploads_from_ms; /* no upload began before this wall time; 0: clients upload nothing */
     int64_t passed_ms;       /* all wall clocks have jumped by this much */
@@ -94,10 +97,11 @@ struct simulation {
     char complaint[1100]; /* a node that exited for no good reason; empty: none */
     uint64_t kills, exits, elections, gaps, searched_again, found, changes, rejoined, outlooks,
         backups, restored;
-    uint64_t wrong_dates;    /* that dates.h has begun */
-    uint64_t links_used_up;  /* clients who came too late for an invitation */
-    uint64_t locked_out;     /* messages of deactivated accounts that were rejected */
-    uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
+    uint64_t twins, twins_refused; /* that were started, and that exited with 3 */
+    uint64_t wrong_dates;          /* that dates.h has begun */
+    uint64_t links_used_up;        /* clients who came too late for an invitation */
+    uint64_t locked_out;           /* messages of deactivated accounts that were rejected */
+    uint64_t fetched_erased;       /* events about accounts that nodes got without their bodies */
     uint64_t room_facts[ROOM_FACTS], file_facts[FILE_FACTS];
     uint64_t losses; /* faults that took data from a machine */
     uint64_t healed[HEALING_CAUSES], interrupted;

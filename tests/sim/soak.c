@@ -4,6 +4,7 @@
  *   soak --seed N [--trace]        repeats one seed exactly
  *
  * With --files, clients send files in every seed instead of a quarter of them.
+ * Seeds with an even number have twins (twins.h), except with --no-twins.
  *
  * A run of 25 seeds or more fails if some kind of event was never applied in the newest format.
  * The report counts the seeds in which a promise could not be kept (ledger.h).
@@ -23,7 +24,7 @@ enum { LEVEL_LONG_MS = 20 * 1000, ALL_KINDS_SEEDS = 25, TELLING_SEEDS = 100 };
 
 struct settings {
     uint64_t from, seeds, seconds;
-    bool traces, stops, has_files;
+    bool traces, stops, has_files, omits_twins;
 };
 
 struct totals {
@@ -32,6 +33,7 @@ struct totals {
     uint64_t rejoined, outlooks, backups, restored, faults, kinds[FAULTS], level_ms, level_max_ms,
         proof_ms, proof_max_ms;
     uint64_t wait_max_ms;
+    uint64_t twins, twins_refused;
     uint64_t teams, teams_restored, links_used_up, locked_out, fetched_erased;
     uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
     uint64_t with_files, file_facts[FILE_FACTS];
@@ -50,6 +52,10 @@ static void read_arguments(struct settings *settings, int argc, char **argv)
         }
         if (strcmp(argv[i], "--files") == 0) {
             settings->has_files = true;
+            continue;
+        }
+        if (strcmp(argv[i], "--no-twins") == 0) {
+            settings->omits_twins = true;
             continue;
         }
         if (strcmp(argv[i], "--until-failure") == 0) {
@@ -81,6 +87,8 @@ static void raise_to(uint64_t *most, uint64_t value)
 static void add_healings(struct totals *totals, const struct simulation *counts)
 {
     totals->interrupted += counts->interrupted;
+    totals->twins += counts->twins;
+    totals->twins_refused += counts->twins_refused;
     for (int i = 0; i < HEALING_CAUSES; i++)
         totals->healed[i] += counts->healed[i];
     for (int i = 0; i < EXCEPTIONS; i++)
@@ -167,6 +175,8 @@ static void report_healings(const struct totals *t)
     for (int i = 0; i < HEALING_CAUSES; i++)
         printf(" %s %" PRIu64 ",", healings_words((enum healing_cause)i), t->healed[i]);
     printf(" interrupted %" PRIu64 "\n", t->interrupted);
+    printf("twins: %" PRIu64 " started, %" PRIu64 " exited as copies\n", t->twins,
+           t->twins_refused);
     printf("seeds with a promise that could not be kept:\n");
     for (int i = NO_EXCEPTION + 1; i < EXCEPTIONS; i++)
         printf("%8" PRIu64 "  %s\n", t->exceptions[i], exception_words((enum exception)i));
@@ -257,6 +267,7 @@ int main(int argc, char **argv)
         uint64_t seed = running = settings.from + i;
         run_seed(&(struct run_options){.seed = seed,
                                        .traces = settings.traces,
+                                       .has_twins = seed % 2 == 0 && !settings.omits_twins,
                                        .files = settings.has_files ? FILES_ALWAYS : FILES_BY_SEED},
                  &result);
         if (settings.traces || result.level_ms > LEVEL_LONG_MS)
@@ -264,8 +275,9 @@ int main(int argc, char **argv)
                    (double)result.level_ms / 1000);
         add(&totals, &result);
         if (!result.is_good) {
-            printf("seed %" PRIu64 ": %s: %s\n  again: %s --seed %" PRIu64 " --trace%s\n", seed,
-                   result.error, result.words, argv[0], seed, settings.has_files ? " --files" : "");
+            printf("seed %" PRIu64 ": %s: %s\n  again: %s --seed %" PRIu64 " --trace%s%s\n", seed,
+                   result.error, result.words, argv[0], seed, settings.has_files ? " --files" : "",
+                   settings.omits_twins ? " --no-twins" : "");
             fflush(stdout);
             if (settings.stops) break;
         }

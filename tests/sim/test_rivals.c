@@ -1,4 +1,6 @@
 /* Two clusters with the same history, after `livetea recover` or `restore` (node_rivals.h). */
+#include <stdio.h>
+
 #include "cluster/health/quorum.h"
 #include "nodes.h"
 #include "restoring.h"
@@ -16,10 +18,19 @@ static void lose_power(void)
         computer_kill(&cluster.computers[i], true);
 }
 
-static void recover(unsigned place)
+static void start_restored(unsigned place)
 {
     assert_true(restore_in_place(&cluster.computers[place]));
     nodes_start(place);
+}
+
+/* The new cluster begins while it cannot reach the old one. */
+static void recover(unsigned place)
+{
+    simulation_isolate(&cluster, place, true);
+    start_restored(place);
+    WAIT_FOR(nodes_status(place).is_ready);
+    simulation_isolate(&cluster, place, false);
 }
 
 static bool is_superseded(unsigned place)
@@ -107,8 +118,10 @@ static void a_cluster_with_another_history_replaces_nobody(void **state)
     lose_power();
     computer_empty(&cluster.computers[2]);
     nodes_fill(2, 5);
-    for (unsigned i = 0; i < 3; i++)
-        nodes_start(i);
+    nodes_start(2);
+    WAIT_FOR(nodes_leader() != NULL);
+    nodes_start(0);
+    nodes_start(1);
     WAIT_FOR(nodes_status(0).members[2].is_elsewhere && nodes_status(2).rivals_count == 2);
     nodes_write_many(0, 1, "after");
     assert_true(!is_superseded(0) && !is_superseded(1));
@@ -142,6 +155,60 @@ static void an_emptied_node_that_began_alone_claims_no_member(void **state)
     assert_int_equal(nodes_status(0).rivals_count + nodes_status(1).rivals_count, 0);
 }
 
+static void begin_healing(void)
+{
+    nodes_begin_healing(3, 8192, 60000);
+    nodes_write_many(0, 3, "before");
+    WAIT_FOR(nodes_are_level());
+}
+
+static void assert_refused(unsigned place)
+{
+    assert_int_equal(nodes_exit(place), 3);
+    assert_non_null(strstr(cluster.computers[place].last_words, "would begin a second chat"));
+    nodes_verify(place, 3);
+}
+
+static void a_restored_node_exits_beside_a_majority_and_heals_once_emptied(void **state)
+{
+    begin_healing();
+    nodes_stop(2);
+    start_restored(2);
+    assert_refused(2);
+    assert_true(accepts(0));
+    nodes_boot_empty(2);
+    WAIT_FOR(nodes_are_level());
+}
+
+static void a_restored_first_server_begins_only_when_the_majority_has_stopped(void **state)
+{
+    struct computer *first = &cluster.computers[0];
+    begin_healing();
+    nodes_stop(0);
+    simulation_run(&cluster, 10000);
+    snprintf(first->peers, sizeof first->peers, "tea-1=10.0.0.1:7000");
+    start_restored(0);
+    assert_refused(0);
+    nodes_stop(1);
+    nodes_start(0);
+    WAIT_FOR(nodes_status(0).is_ready);
+    assert_true(accepts(0));
+}
+
+static void the_old_cluster_goes_on_when_its_rival_is_emptied(void **state)
+{
+    begin_healing();
+    for (unsigned i = 0; i < 3; i++)
+        nodes_stop(i);
+    recover(2);
+    nodes_start(0);
+    nodes_start(1);
+    WAIT_FOR(is_superseded(0) && is_superseded(1));
+    nodes_boot_empty(2);
+    WAIT_FOR(nodes_are_level());
+    assert_true(accepts(2));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_teardown(name, nodes_end)
@@ -153,6 +220,9 @@ int main(void)
         TEST(a_cluster_with_another_history_replaces_nobody),
         TEST(a_recovered_node_claims_no_old_member),
         TEST(an_emptied_node_that_began_alone_claims_no_member),
+        TEST(a_restored_node_exits_beside_a_majority_and_heals_once_emptied),
+        TEST(a_restored_first_server_begins_only_when_the_majority_has_stopped),
+        TEST(the_old_cluster_goes_on_when_its_rival_is_emptied),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

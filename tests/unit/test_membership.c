@@ -163,8 +163,7 @@ static void flipped_bytes_do_no_harm(void **state)
             }
             if (membership_response_decode(&told, slice_make(buf.at + first, buf.len - first)) ==
                 0) {
-                assert_true(told.members_count <= MEMBERS_MAX &&
-                            told.verdict <= MEMBERSHIP_CONTRADICTS);
+                assert_true(told.members_count <= MEMBERS_MAX && told.verdict <= MEMBERSHIP_PROBED);
                 for (size_t i = 0; i < told.members_count; i++)
                     assert_true(strlen(told.members[i].self) < SELF_SIZE);
             }

@@ -1,6 +1,7 @@
 // The first start of a cluster with errors in its configuration. The log names each error, and
 // correcting it is enough.
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { afterEach, describe, test } from 'node:test';
 import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { admit } from '../../lib/members.mjs';
@@ -46,6 +47,11 @@ describe('an error in the peers line at the first start', () => {
     for (const node of cluster.nodes.slice(0, 2)) withPeers(node, wrong);
     cluster.nodes[2].start(['--cluster-peers', wrong, '--cluster-advertise', `127.0.0.1:${port}`]);
     await says(cluster.nodes[0], /waiting for a node.*peer=tea-3.*nothing listens on/);
+    await says(cluster.nodes[2], /waiting for a node.*does not reach this node/);
+    // tea-3 opens no link until some node has reached it.
+    await cluster.startNode();
+    await until('tea-1 has agreed', () => fs.existsSync(`${cluster.nodes[0].dataDir}/VERSION`));
+    await cluster.nodes.pop().kill();
     for (const node of cluster.nodes) await node.stop();
     await forms();
     assert.match(cluster.nodes[0].log(), /the configuration has changed before the cluster was formed/);

@@ -114,10 +114,9 @@ describe('identity', () => {
 
   test('S-38 only a page opened under a node\'s own address contains the members\' addresses', async () => {
     const [port] = await freePorts(1);
-    // A node without peers never resolves its own address.
-    const tea = await another(['--cluster-advertise', 'inside.invalid:7000', '--http-admin-listen', `127.0.0.2:${port}`]);
+    const tea = await another(['--cluster-advertise', `127.0.0.9:${port}`, '--http-admin-listen', `127.0.0.2:${port}`]);
     const nodesOf = async (url, headers = {}) => attribute(tags((await request(url, { headers })).text, 'meta').find(tag => attribute(tag, 'name') === 'nodes'), 'content');
-    assert.equal(await nodesOf(`http://127.0.0.2:${port}/`), `http://inside.invalid:${tea.httpPort} ${tea.url}`);
+    assert.equal(await nodesOf(`http://127.0.0.2:${port}/`), `http://127.0.0.9:${tea.httpPort} ${tea.url}`);
     for (const host of ['203.0.113.9', `127.0.0.2:${port}`, 'tea-1']) assert.equal(await nodesOf(`${tea.url}/`, { host }), tea.url, host);
   });
 
