@@ -164,6 +164,20 @@ static uint64_t find_purge(const struct review *review, struct sender_id sender_
     return 0;
 }
 
+/* A placeholder (mend.h) may lack its sender, and still show the text of that sender's edit. */
+static struct sender_id find_sender(struct reading *reading, uint64_t number, struct slice bytes)
+{
+    struct sender_id sender_id = event_peek_sender_id(bytes), unknown = sender_id_unknown();
+    struct event message, edit;
+    struct changes changes;
+    if (sender_id_equal(&sender_id, &unknown) &&
+        event_reader_message(reading->reader, number, &message, NULL) == 0 &&
+        changes_read(&changes, message.changes) && changes.edits_count > 0 &&
+        event_reader_get(reading->reader, changes_edit(&changes, 0), &edit, NULL) == 0)
+        return edit.sender_id;
+    return sender_id;
+}
+
 static void review_event(struct reading *reading, uint64_t number, struct slice bytes)
 {
     struct review *review = reading->review;
@@ -175,7 +189,7 @@ static void review_event(struct reading *reading, uint64_t number, struct slice 
         return;
     }
     if (event_peek_files(bytes).len == 0 && event_peek_body(bytes).len == 0) return;
-    uint64_t purge = find_purge(review, event_peek_sender_id(bytes));
+    uint64_t purge = find_purge(review, find_sender(reading, number, bytes));
     int rv =
         purge == 0 ? ERR_NOT_FOUND : event_reader_message(reading->reader, number, &event, NULL);
     if (rv != ERR_NOT_FOUND) reading->rv = rv;

@@ -11,6 +11,7 @@
 #include "store/mend.h"
 #include "store/read_all.h"
 #include "store/renew.h"
+#include "store/sweep.h"
 #include "store/wipe.h"
 
 enum { MESSAGES = 60, MIDDLE = 30, FILE_MAX = 8 * 1024 * 1024 };
@@ -54,7 +55,7 @@ static void act(struct command command)
 {
     uint64_t number = fixture->count + 1;
     command.sender = slice_of("Maja");
-    command.sender_id.bytes[0] = (uint8_t)roll(2);
+    if (command.sender_id.bytes[0] == 0) command.sender_id.bytes[0] = (uint8_t)roll(2);
     command.id = id_of(number);
     command.unseen_up_to = number - 1;
     command.at_ms = 1000 * (int64_t)number;
@@ -274,6 +275,42 @@ static void a_backup_brings_back_no_replaced_text(void **state)
     assert_false(slice_contains(buf_slice(&image), texts[0]));
 }
 
+/* Both placeholders have an unknown sender, but the first one shows the text of its edit. */
+static void a_purge_reaches_lost_messages(void **state)
+{
+    (void)state;
+    static struct sweep sweep;
+    uint64_t backup_end = 3;
+    struct command command = {
+        .room = slice_of("tea"), .sender_id.bytes = {7}, .text = slice_of("spam")};
+    act(command);
+    act(command);
+    act((struct command){.room = command.room, .text = slice_of("hello")});
+    command.kind = EVENT_MESSAGE_EDITED;
+    command.about = command.about_seq = command.changes_left = 1;
+    act(command);
+    act((struct command){.kind = EVENT_PURGE_BEGAN,
+                         .text = slice_of("07000000000000000000000000000000")});
+    append(fixture, 1, 5);
+    close_store();
+    lose(1);
+    lose(2);
+    assert_int_equal(renew(NULL), 0);
+    open_healing();
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(sweep_missed(&sweep, &(struct review){.done = 0}, reader), 0);
+    event_reader_close(reader);
+    assert_int_equal(sweep.count, 1);
+    assert_int_equal(sweep.chores[0].about, 1);
+
+    struct event second;
+    assert_int_equal(supply(&backup_end, fixture->store, NULL), 0);
+    reader = begin_reading(fixture);
+    assert_int_equal(event_reader_get(reader, 2, &second, NULL), 0);
+    event_reader_close(reader);
+    assert_true(second.is_erased && !second.is_unreadable);
+}
+
 static void a_sector_that_cannot_be_read_is_a_bad_page(void **state)
 {
     (void)state;
@@ -314,6 +351,7 @@ int main(void)
         RENEW_TEST(any_run_of_messages_may_be_lost_and_a_backup_may_end_in_it),
         RENEW_TEST(a_wrong_row_does_not_turn_a_removal_into_a_message),
         RENEW_TEST(a_backup_brings_back_no_replaced_text),
+        RENEW_TEST(a_purge_reaches_lost_messages),
         RENEW_TEST(a_sector_that_cannot_be_read_is_a_bad_page),
         RENEW_TEST(a_full_or_failing_disk_loses_nothing_more),
     };
