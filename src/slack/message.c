@@ -27,7 +27,8 @@ static bool add_line(struct slack_text *text, const struct json *json, const cha
 /* Adds a value as JSON, because a script has put it where Slack's format has another type. */
 static void add_misplaced(struct slack_text *text, const struct json *value)
 {
-    if (json_count(value) == 0 && json_slice(value).len == 0) return;
+    struct slice words = json_slice(value);
+    if (json_count(value) == 0 && (words.len == 0 || slice_is(words, "[]"))) return;
     LOCAL_BUF(json, JSON_TEXT_MAX);
     json_add_tree(&json, value);
     slack_text_end_line(text);
@@ -44,6 +45,7 @@ static void add_pairs(struct slack_text *text, const struct json *pairs, const c
     }
     for (size_t i = 0; i < json_count(pairs); i++) {
         const struct json *pair = json_at(pairs, i);
+        if (json_type(pair) != JSON_T_OBJECT) add_misplaced(text, pair);
         if (json_count(pair) == 0) continue;
         bool has_name = add_line(text, pair, name, SLACK_MRKDWN);
         struct slice value = slack_text_value(text, pair, value_name);
@@ -57,6 +59,7 @@ static void add_pairs(struct slack_text *text, const struct json *pairs, const c
 static void add_content(struct slack_text *text, const struct json *attachment)
 {
     struct slice link = json_text(attachment, "title_link");
+    const struct json *blocks = json_get(attachment, "blocks");
     size_t before = text->out->len;
     bool is_quoting = text->is_quoting;
     text->is_quoting = false; /* the pretext is the tool's own sentence */
@@ -71,7 +74,8 @@ static void add_content(struct slack_text *text, const struct json *attachment)
     add_line(text, attachment, "text", SLACK_MRKDWN);
     add_pairs(text, json_get(attachment, "fields"), "title", ": ", "value");
     add_pairs(text, json_get(attachment, "actions"), "text", " ", "url");
-    slack_blocks_add(text, json_get(attachment, "blocks"));
+    slack_blocks_add(text, blocks);
+    if (json_type(blocks) != JSON_T_ARRAY) add_misplaced(text, blocks);
     add_line(text, attachment, "image_url", SLACK_ENTITIES);
     add_line(text, attachment, "footer", SLACK_MRKDWN);
     if (text->out->len == before) add_line(text, attachment, "fallback", SLACK_MRKDWN);
@@ -181,14 +185,16 @@ static bool is_attachment(const struct json *payload)
     return json_get(json_at(fields, 0), "title") != NULL;
 }
 
-/* Adds the payload's lists if they are objects or strings. */
+/* Adds the payload's lists and attachments that have the wrong type. */
 static void add_misplaced_lists(struct slack_text *text, const struct json *payload)
 {
-    static const char *const names[] = {"blocks", "attachments"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        const struct json *list = json_get(payload, names[i]);
-        if (json_type(list) != JSON_T_ARRAY && !slice_is(json_slice(list), "[]"))
-            add_misplaced(text, list);
+    const struct json *blocks = json_get(payload, "blocks");
+    const struct json *attachments = json_get(payload, "attachments");
+    if (json_type(blocks) != JSON_T_ARRAY) add_misplaced(text, blocks);
+    if (json_type(attachments) != JSON_T_ARRAY) add_misplaced(text, attachments);
+    for (size_t i = 0; i < json_count(attachments); i++) {
+        const struct json *attachment = json_at(attachments, i);
+        if (json_type(attachment) != JSON_T_OBJECT) add_misplaced(text, attachment);
     }
 }
 

@@ -280,6 +280,11 @@ for (const [what, payload] of Object.entries({
   'a deep block': `{"blocks":["a",${'{"text":'.repeat(12)}"FAILED"${'}'.repeat(12)}]}`,
   'an attachment outside a list': { text: 'a', attachments: { text: 'FAILED' } },
   'a list of blocks in a string': { text: 'a', blocks: '[{"text":"FAILED"}]' },
+  'a string as an attachment': { text: 'a', attachments: ['FAILED'] },
+  'a string as a field': { text: 'a', fields: ['FAILED'] },
+  'a list as a field': { text: 'a', attachments: [{ fields: [['result', 'FAILED']] }] },
+  "an attachment's block outside a list": { attachments: [{ text: 'a', blocks: 'FAILED' }] },
+  'a mail with names of attachments': { attachments: ['a.pdf'], subject: 'FAILED' },
   'a log record with fields': { fields: { host: 'db1' }, result: 'FAILED' },
 }))
   test(`${what} is not dropped`, limit, async () => assert.match(await hook(payload), /FAILED/));
