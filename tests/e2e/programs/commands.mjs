@@ -104,6 +104,11 @@ describe('the command line', () => {
     assert.match(weak.err, /32/);
   });
 
+  test('a long path of --secret-file is not cut', async () => {
+    const { code, err } = await cli(['bots', '--secret-file', '/.'.repeat(600) + cluster.secretFile]);
+    assert.equal(code, 0, err);
+  });
+
   test('status, as a table and as JSON', async () => {
     const table = await cli(['status', '-o', 'table']);
     assert.equal(table.code, 0, table.err);
