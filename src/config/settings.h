@@ -70,6 +70,8 @@ static inline bool setting_is_quote(char c)
 }
 /* Removes blanks and one pair of quotes around a value. False if it has no quotes. */
 bool setting_unquote(struct slice *value);
+/* Appends a value for a settings file, in quotes if it needs them. */
+void setting_add_quoted(struct buf *out, struct slice value);
 /* Does the value start or end with an unmatched or typographic quote? Never true for prose. */
 bool setting_has_stray_quote(const struct setting *setting, struct slice value);
 

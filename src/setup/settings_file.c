@@ -71,8 +71,10 @@ bool settings_file_want(struct setup *setup, const char *name, const char *value
     LOCAL_BUF(old, SETUP_FILE_MAX);
     setting_show(&old, &setup->config, setting);
     bool differs = !slice_is(buf_slice(&old), value);
-    if (differs)
-        buf_printf(&setup->missing, "\n[%s]\n%s = %s", setting->section, setting->key, value);
+    if (differs) {
+        buf_printf(&setup->missing, "\n[%s]\n%s = ", setting->section, setting->key);
+        setting_add_quoted(&setup->missing, slice_from(value));
+    }
     if (differs || setup->config.origins[place].line == 0) setup->wanted[place].is_changed = true;
     setup->config.origins[place].source = value[0] == '\0' ? CONFIG_DEFAULT : CONFIG_FILE;
     const char *problem = setting_set(&setup->config, setting, slice_from(value));
@@ -91,13 +93,9 @@ static void add_setting(struct buf *out, const struct setup *setup, size_t place
     if (setup->wanted[place].note != NULL) buf_printf(out, "%s\n", setup->wanted[place].note);
     LOCAL_BUF(value, SETUP_FILE_MAX);
     setting_show(&value, &setup->config, setting);
-    struct slice text = buf_slice(&value);
-    bool needs_quotes = slice_find(text, ';') < text.len || slice_find(text, '#') < text.len ||
-                        (text.len > 0 && setting_is_quote(text.at[0]));
-    const char *quote = slice_find(text, '"') < text.len ? "'" : "\"";
-    if (!needs_quotes) quote = "";
-    buf_printf(out, "%s = %s%.*s%s\n", setting->key, quote, (int)text.len,
-               text.len == 0 ? "" : text.at, quote);
+    buf_printf(out, "%s = ", setting->key);
+    setting_add_quoted(out, buf_slice(&value));
+    buf_add_char(out, '\n');
 }
 
 /* Returns the setting that begins in this line and has changed, or settings_count. */

@@ -488,6 +488,21 @@ static void a_long_value_arrives_whole(void **state)
     assert_string_equal(fixture->config.backup.command, value);
 }
 
+static void a_written_value_is_read_unchanged(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const titles[] = {"Tea ; #1", "\"Tea\"", "Jo's ; tea",
+                                         "Jo's \"Tea\" #1; hot", "\"Tea ; cake\" at Jo's"};
+    for (size_t i = 0; i < sizeof titles / sizeof *titles; i++) {
+        LOCAL_BUF(text, 100);
+        buf_add(&text, slice_of("[ui]\ntitle = "));
+        setting_add_quoted(&text, slice_from(titles[i]));
+        buf_add_char(&text, '\0');
+        assert_loads(fixture, text.at);
+        assert_string_equal(fixture->config.ui.title, titles[i]);
+    }
+}
+
 static void each_line_of_a_list_can_have_a_comment(void **state)
 {
     struct fixture *fixture = *state;
@@ -795,6 +810,7 @@ int main(void)
         TEST(long_comments_and_blank_lines_are_ignored),
         TEST(an_endless_word_is_too_long),
         TEST(a_long_value_arrives_whole),
+        TEST(a_written_value_is_read_unchanged),
         TEST(each_line_of_a_list_can_have_a_comment),
         TEST(a_line_that_a_comment_cuts_short_is_ignored_with_a_warning),
         TEST(an_indented_line_is_an_error_except_after_a_list),
