@@ -179,10 +179,15 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
         platform_has_service() ? "journalctl -u livetea --grep" : "search its log for");
 }
 
-void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)
+void data_tell_start_single(const struct cli *cli, const char *data_dir, const char *node)
 {
     fprintf(cli->out, "It is a new cluster of one node, %s. Start that node:\n", node);
     tell_command(cli->out, data_dir, node);
+}
+
+void data_tell_start(const struct cli *cli, const char *data_dir, const char *node)
+{
+    data_tell_start_single(cli, data_dir, node);
     fprintf(cli->out, "Then add others, each with an empty directory and a token from:\n"
                       "    livetea members invite\n");
 }

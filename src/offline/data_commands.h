@@ -58,4 +58,6 @@ void data_tell_format(const struct cli *cli, uint32_t file_format);
 /* Warns what an older state means for access, if the cluster has accounts. */
 void data_tell_access(const struct cli *cli, bool has_accounts);
 /* Explains how to start a node with the directory that restore, import or recover has made. */
+void data_tell_start_single(const struct cli *cli, const char *data_dir, const char *node);
+/* Also explains how to add other nodes. */
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node);

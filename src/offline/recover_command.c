@@ -215,6 +215,11 @@ static void tell(const struct recover *recover)
     }
     tell_loss(recover);
     fflush(out);
+    size_t unreadable = event_store_flaws(recover->store, &(struct flaw){.number = 0});
+    if (unreadable > 0)
+        fprintf(recover->cli->err,
+                "Unreadable messages: %zu. `livetea verify --backup` takes them from a backup.\n",
+                unreadable);
 }
 
 /* First names the files that would be lost. */
@@ -371,7 +376,10 @@ static int recover_dir(struct recover *recover, bool yes)
     fprintf(cli->out, aside[0] == '\0' ? ".%s\n" : "; the log is kept in %s.\n", aside);
     data_files_tell(&recover->files);
     data_tell_access(cli, accounts_enabled(recover->chat.accounts));
-    data_tell_start(cli, recover->dir.path, recover->dir.node);
+    if (recover->is_single)
+        data_tell_start_single(cli, recover->dir.path, recover->dir.node);
+    else
+        data_tell_start(cli, recover->dir.path, recover->dir.node);
     return cli_finish(cli, CLI_DONE);
 }
 

@@ -18,7 +18,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 /** @typedef {import('../../lib/lmdb_pages.mjs').Page} Page */
 
 const limit = { timeout: deadline(isAll ? 900_000 : 240_000) };
-const otherNodes = /other node|other members|peers|members (remove|add)/;
+const otherNodes = /other node|other members|peers|members (remove|add|invite)/;
 const lobby = '/api/rooms/lobby/messages';
 const [removedText, lateText] = ['regretted-words', 'later-regrets'];
 const upload = randomBytes(5000);
@@ -283,7 +283,7 @@ describe('P12: a single server', () => {
   test('recover checks the pages first', limit, async () => {
     const page = pageOf('events leaf, messages');
     await damage(page);
-    await ends(offline('recover', '--yes'));
+    assert.match(await ends(offline('recover', '--yes')), /Unreadable messages: [1-9]/);
     node.start();
     await hasAllBut(page.events);
     await damage(pageOf('events leaf, others in the backup'));
