@@ -475,6 +475,17 @@ static void every_kind_is_applied(void **state)
         if (!chat_applies(kind)) fail_msg("chat_applies lacks %s", event_kinds[kind].type.at);
 }
 
+/* Any other kind would bypass the checks of its action. */
+static void pages_send_only_conversation_and_saved_messages(void **state)
+{
+    (void)state;
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+        bool is_expected = is_conversation_kind(kind) || kind == EVENT_LATER_SET;
+        if (event_kinds[kind].format <= 5 && kind_has(kind, KIND_FROM_PAGE) != is_expected)
+            fail_msg("KIND_FROM_PAGE is wrong for %s", event_kinds[kind].type.at);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -487,6 +498,7 @@ int main(void)
         cmocka_unit_test(a_damaged_batch_returns_nothing),
         PROMISE("P12", a_forged_batch_returns_all_commands_or_none),
         cmocka_unit_test(every_kind_is_applied),
+        cmocka_unit_test(pages_send_only_conversation_and_saved_messages),
         cmocka_unit_test(a_full_batch_refuses_one_more_unchanged),
         cmocka_unit_test(as_many_small_commands_as_allowed_fit),
         cmocka_unit_test(a_batch_has_a_salt_for_each_command),
