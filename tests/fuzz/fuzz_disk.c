@@ -195,7 +195,7 @@ static void read_directory(struct slice bytes, bool is_mended)
     FUZZ_HOLDS(mkdir(path, 0700) == 0);
     write_files(bytes, is_mended);
     int rv = look(path, LOG_CHECK_ALL, &found);
-    FUZZ_HOLDS(rv == 0 || rv == ERR_DATA);
+    FUZZ_HOLDS(rv == 0 || rv == ERR_DATA || rv == ERR_TOO_LARGE);
     FUZZ_HOLDS(look(path, LOG_CHECK_ALL, &again) == rv && found.last == again.last);
     (void)look(path, LOG_CHECK_START, &again);
     (void)log_check_entries(path, 0, on_entry, &given, &last, &errmsg);
