@@ -161,6 +161,8 @@ for (const kind of ['an image', 'a copied directory']) {
     }
     await until('it waits', () => /step=waiting/.test(old.log()));
     assert.equal(await read(), 503);
+    const rescue = await cluster.cli(['backup', `${cluster.dir}/rescued.bak`, '--stale']);
+    assert.equal(rescue.code, 0, rescue.err);
     if (kind !== 'an image') return;
     await old.kill();
     old.start(['--cluster-boot-wait', '1s']);
