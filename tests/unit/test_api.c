@@ -367,7 +367,8 @@ static void a_node_is_ready_when_every_check_holds(void **state)
 }
 
 /* A letter for each member, this node first: v has all files, r refills, e was emptied and refills,
- * f has a full disk, a is away, s is heard only by the others. */
+ * f has a full disk, a is away, s is heard only by the others. h was emptied, and lacks only a
+ * file that no running node has. */
 static void a_node_that_refills_is_ready_only_if_no_other_can_serve(void **state)
 {
     static const struct {
@@ -378,7 +379,7 @@ static void a_node_that_refills_is_ready_only_if_no_other_can_serve(void **state
                  {"eev", 60000, false}, {"err", 60000, false}, {"ees", 60000, false},
                  {"eee", 0, true},      {"eef", 0, true},      {"eea", 0, true},
                  {"ree", 0, true},      {"rrr", 0, false},     {"rrr", 60000, true},
-                 {"r", 0, true}};
+                 {"r", 0, true},        {"ehha", 60000, false}};
     struct report *report = &((struct fixture *)*state)->report;
     snprintf(report->cluster.leader, sizeof report->cluster.leader, "tea-1");
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -392,7 +393,8 @@ static void a_node_that_refills_is_ready_only_if_no_other_can_serve(void **state
                 .is_silent = letter == 's',
                 .is_disk_full = letter == 'f',
                 .is_refilling = letter == 'r' || letter == 'e',
-                .healings.of[HEALING_EMPTY].step = letter == 'e' ? HEALING_REPAIRS : HEALING_NONE};
+                .healings.of[HEALING_EMPTY].step =
+                    letter == 'e' || letter == 'h' ? HEALING_REPAIRS : HEALING_NONE};
         }
         if (readiness_write(NULL, report, true) != cases[i].is_ready)
             fail_msg("case %zu: %s", i, cases[i].members);
