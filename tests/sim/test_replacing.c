@@ -361,6 +361,12 @@ static void a_node_that_has_just_healed_ends_if_it_is_only_removed(void **state)
     heal_until(place, HAS_LOG);
     WAIT_FOR(try_change(CHANGE_REMOVE, place));
     assert_int_equal(nodes_exit(place), 0);
+    simulation_isolate(&cluster, place, true);
+    nodes_start(place);
+    simulation_run(&cluster, (uint64_t)3 * CHANCE_MS);
+    assert_true(cluster.computers[place].process.is_running); /* silence does not end it */
+    simulation_isolate(&cluster, place, false);
+    assert_int_equal(nodes_exit(place), 0);
     nodes_start(place);
     WAIT_FOR(try_change(CHANGE_ADD, place));
     WAIT_FOR(try_change(CHANGE_PROMOTE, place));
