@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/mem.h"
 #include "cli/history.h"
 #include "offline/backup_reader.h"
 #include "offline/data_commands.h"
@@ -114,6 +115,23 @@ static void tell(const struct restore *restore, const struct data_options *optio
     data_tell_start(restore->cli, options->data_dir, node);
 }
 
+/* The node looks for them at its start, but may not reach them. A trial elsewhere is harmless. */
+static void warn_of_members(const struct cli *cli, const char *data_dir)
+{
+    struct config *config = mem_new(sizeof *config);
+    struct errmsg ignored;
+    (void)config_peek(config, &(struct config_input){.environment = cli->environment}, &ignored);
+    bool has_others =
+        config->cluster.join[0] != '\0' || strchr(config->cluster.peers_line, ',') != NULL;
+    if (has_others && strcmp(config->node.data_dir, data_dir) == 0) {
+        cli_report(cli, "restore", 0,
+                   "the settings name other members. To take the whole chat back, stop them before "
+                   "you start this node. If only this node has lost its data, empty its directory "
+                   "instead: it heals itself.");
+    }
+    mem_free(config);
+}
+
 static int run_restore(const struct args *args)
 {
     const struct cli *cli = args->cli;
@@ -134,6 +152,7 @@ static int run_restore(const struct args *args)
     if (restore.backup.file != cli->in) fclose(restore.backup.file);
     if (rv != 0) return data_failed(args, rv, &restore.errmsg);
     tell(&restore, &options, node);
+    warn_of_members(cli, options.data_dir);
     return cli_finish(cli, CLI_DONE);
 }
 
