@@ -42,7 +42,7 @@ bool node_looks_for_cluster(const struct node *node);
 void node_copies_reached(struct node *node);
 /* Call it with each question. Returns false for this node's own probe, which needs no response. */
 bool node_copies_asked(struct node *node, const struct membership_question *question);
-struct membership_question node_probe(const struct node *node);
+struct membership_question node_probe(const struct node *node, bool is_to_own_address);
 /* The node at `where` has responded to a probe. May end the process. */
 void node_copies_answered(struct node *node, const char *where,
                           const struct membership_response *response);

@@ -173,7 +173,7 @@ static void on_dialed(struct dial *dial, struct link *link, int status)
     inquiry->until_ms = clock_ms() + ASK_DEADLINE_MS;
     inquiry->is_probe = is_own_address || node_is_suspect(node);
     struct membership_question question =
-        inquiry->is_probe ? node_probe(node) : make_question(inquiry);
+        inquiry->is_probe ? node_probe(node, is_own_address) : make_question(inquiry);
     LOCAL_BUF(frame, 4 + MEMBERSHIP_BYTES_MAX);
     wire_put_u32(&frame, 0);
     membership_question_encode(&frame, &question);

@@ -31,8 +31,10 @@ async function startProduction(t, program) {
 /** @param {Node} node */
 async function restore(node) {
   const backup = path.join(node.cluster.dir, 'chat.bak');
-  const done = await run(['restore', backup, '--data-dir', node.dataDir, '--node-name', node.name]);
+  const env = { LIVETEA_NODE_DATA_DIR: node.dataDir, LIVETEA_CLUSTER_PEERS: node.cluster.peers };
+  const done = await run(['restore', backup, '--node-name', node.name], { env });
   assert.equal(done.code, 0, done.err);
+  assert.match(done.err, /settings name other members/);
 }
 
 /**
@@ -62,6 +64,20 @@ async function isRefused(node, words) {
 }
 
 describe('copies', { concurrency: true }, () => {
+  test('a copy that reaches itself through cluster.join is still a copy', limit, async t => {
+    const cluster = await Cluster.prepare({ nodes: 1 });
+    t.after(() => cluster.down());
+    const [original] = cluster.nodes;
+    const twin = await twinOf(original);
+    t.after(() => twin.isUp && twin.kill());
+    twin.join = `${twin.name}=${twin.address},absent=127.0.0.1:${(await freePorts(1))[0]}`;
+    twin.start(['--cluster-advertise', original.address]);
+    await until('it has asked for a while', () => /no member answers/.test(twin.log()), 60_000);
+    original.start();
+    assert.equal(await twin.end(), 3, twin.logTail());
+    assert.match(twin.log(), /this machine is a copy/);
+  });
+
   for (const [production, program] of [['production'], ['production of 0.5.0', oldProgram]]) {
     const options = { ...limit, skip: program === null && noOldRelease };
 
