@@ -1,6 +1,8 @@
 // Copies of production's machines start beside it. A copy has its original's settings, but listens
 // on other ports, so its cluster.advertise leads to the original.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
@@ -76,6 +78,26 @@ describe('copies', { concurrency: true }, () => {
     original.start();
     assert.equal(await twin.end(), 3, twin.logTail());
     assert.match(twin.log(), /this machine is a copy/);
+  });
+
+  test('a restored node tells systemd of its start once it has a cluster', limit, async t => {
+    const cluster = await startProduction(t);
+    const [node] = cluster.nodes;
+    await Promise.all(cluster.nodes.map(one => one.kill()));
+    fs.rmSync(node.dataDir, { recursive: true });
+    await restore(node);
+    const socket = path.join(cluster.dir, 'notify');
+    const listen = `import socket, sys
+systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+systemd.bind(sys.argv[1])
+systemd.recv(100)`;
+    const systemd = spawn('python3', ['-c', listen, socket]);
+    t.after(() => systemd.kill());
+    await until('the stand-in for systemd listens', () => fs.existsSync(socket));
+    node.env.NOTIFY_SOCKET = socket;
+    node.start();
+    await once(systemd, 'exit');
+    assert.match(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'), /state formed/);
   });
 
   for (const [production, program] of [['production'], ['production of 0.5.0', oldProgram]]) {
