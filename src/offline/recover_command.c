@@ -180,7 +180,8 @@ static void tell_loss(const struct recover *recover)
         return;
     }
     if (recover->is_raft_bad)
-        fprintf(out, "The raft log is damaged: everything after the damage is lost.\n");
+        fprintf(out, "The raft log is damaged. The events here are kept. Newer changes are lost if "
+                     "they were only in the log, at or after the damage.\n");
     else if (log_end > recover->last)
         fprintf(out, "Entries %" PRIu64 " to %" PRIu64 " of the raft log cannot be used.\n",
                 recover->last + 1, log_end);
@@ -409,8 +410,9 @@ const struct cli_command recover_command = {
     .help =
         "The last resort, when the majority of a cluster is lost for good. Choose the survivor\n"
         "with the most events; `livetea verify` shows their number.\n\n"
-        "The command explains what may be lost, and asks before it changes anything. It lists\n"
-        "the uploaded files that the survivor lacks; --files takes them from a backup.\n\n"
+        "The command first repairs a damaged history, without asking. Then it explains what may\n"
+        "be lost, and asks before it starts the new cluster. It lists the uploaded files that\n"
+        "the survivor lacks; --files takes them from a backup.\n\n"
         "Never start the other members again with their old data. Empty their directories, and\n"
         "add them as new members.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the history cannot be used.",
