@@ -8,6 +8,7 @@
 
 #include "base/file.h"
 #include "base/little_endian.h"
+#include "cli/backup_scan.h"
 #include "cli/file_copies.h"
 #include "cli/new_file.h"
 #include "store/backup.h"
@@ -58,21 +59,17 @@ void file_copies_mark(const struct file_copies *copies, const char *path)
 /* Stops at the first damage, because such a backup cannot be restored. */
 static void need_files_of(struct file_copies *copies, FILE *backup, const char *path)
 {
-    static char bytes[EVENT_BYTES_MAX];
     char mark[PATH_MAX + sizeof MARK_FORMAT];
     snprintf(mark, sizeof mark, MARK_FORMAT, path);
     bool is_marked = access(mark, F_OK) == 0;
-    size_t len = fread(bytes, 1, BACKUP_HEAD_FIXED, backup);
-    size_t head_size = backup_head_size(slice_make(bytes, len), NULL);
-    if (head_size == 0)
+    if (!backup_skip_head(backup)) {
         admin_report(copies->admin, 0,
                      "%s is not a backup, or is compressed, so no files are kept for it", path);
-    if (head_size == 0 || fseek(backup, (long)head_size, SEEK_SET) != 0) return;
-    while (fread(bytes, 1, 4, backup) == 4) {
-        len = little_load_u32(bytes); /* too large for a read marker and the end */
-        if (len > sizeof bytes || fread(bytes, 1, len, backup) != len) return;
+        return;
+    }
+    for (struct slice row; (row = backup_next_event(backup)).len > 0;) {
         struct event event;
-        struct slice row = slice_make(bytes, len), list = event_peek_files(row);
+        struct slice list = event_peek_files(row);
         bool is_in_place = is_marked && list.len > 0 && event_decode(&event, row, NULL) == 0;
         file_copies_need(copies, list, is_in_place ? &event.id : NULL);
     }

@@ -152,6 +152,8 @@ static int on_backup_event(void *owner, const struct event *event, struct shared
     if (rv != 0 && rv != ERR_DENIED && rv != ERR_BUSY) return rv;
     const char *why_not = rv == ERR_BUSY ? "not taken: its text may have been erased since"
                                          : "not taken: the backup has something else there";
+    if (event->is_unreadable)
+        why_not = "not taken: it is unreadable there too. Try an older backup";
     tell(verify, "backup", "event %" PRIu64 " %s", event->number, rv == 0 ? "replaced" : why_not);
     return 0;
 }

@@ -19,6 +19,7 @@
 #include "base/platform.h"
 #include "chat/account.h"
 #include "chat/event.h"
+#include "cli/backup_scan.h"
 #include "cli/history.h"
 #include "cluster/health/checks.h"
 #include "setup/schedule.h"
@@ -84,7 +85,8 @@ static int make_backup(struct round *round)
         argv[argc++] = round->config.node.secret_file;
     }
     int code = cli_call(round->cli, &backup_command, argc, argv);
-    if (code == 0 && !round->has_jumped) (void)unlink(round->extra);
+    if (code == 0 && !round->has_jumped && !backup_has_lost_messages(round->extra, round->file))
+        (void)unlink(round->extra);
     return code;
 }
 

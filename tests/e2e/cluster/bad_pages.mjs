@@ -23,7 +23,7 @@ const lobby = '/api/rooms/lobby/messages';
 const [removedText, lateText] = ['regretted-words', 'later-regrets'];
 const upload = randomBytes(5000);
 let cluster, node, kari, ola, revoked, hidden, fileUrl, late;
-let file, backup, pristine, history, pages;
+let file, backup, early, pristine, history, pages;
 
 /** @param {Promise<{code: number, out: string, err: string}>} command */
 async function ends(command, wanted = 0) {
@@ -60,6 +60,10 @@ async function writeHistory() {
       ),
     );
     if (i % 10 === 0) regretted.push(await say(lobby, removedText));
+    if (i === 95) {
+      early = { path: path.join(cluster.dir, 'early'), last: numbers[i] };
+      await ends(cluster.cli(['backup', early.path]));
+    }
   }
   late = await say(lobby, lateText);
   await say(lobby, '茶'.repeat(3500));
@@ -234,6 +238,30 @@ describe('P12: a single server', () => {
     assert.match(await ends(cluster.cli(['status'])), /It has repaired its history/);
   });
 
+  test('keeps each backup that has unreadable messages, once', limit, async () => {
+    const page = pages.find(one => one.part === 'leaf' && one.events.includes(early.last));
+    const dir = fs.mkdtempSync(path.join(cluster.dir, 'backups-'));
+    const [daily, extra] = ['daily.bak', 'Extra.bak'].map(name => path.join(dir, name));
+    const env = { LIVETEA_BACKUP_DIR: dir, LIVETEA_NODE_DATA_DIR: node.dataDir };
+    for (const copy of [daily, extra]) fs.copyFileSync(backup.path, copy);
+    await damage(page);
+    assert.ok(await supervise(isRepaired));
+    await node.ready();
+    const replace = ['backup', daily, '--force', '--quiet'];
+    for (const words of [replace, replace, ['nightly-backup']]) {
+      const { code, err } = await cluster.cli(words, { env });
+      assert.equal(code, 0, err);
+      assert.match(err, /unreadable messages: [1-9]/);
+    }
+    // This backup ends at a message whose digest is lost.
+    assert.match(await ends(cluster.cli(['backup', early.path, '--force'])), /kept as/);
+    assert.ok(fs.existsSync(extra));
+    assert.ok(!fs.existsSync(`${daily}.old.2`));
+    assert.equal(await node.stop(), 0);
+    assert.match(await ends(offline('verify', '--backup', daily), 3), /Try an older backup/);
+    await ends(offline('verify', '--backup', `${daily}.old`));
+  });
+
   test('leaves the repair to a command with cluster.heal = false', limit, async () => {
     await damage(pageOf('rooms leaf'));
     assert.equal(await node.start(['--cluster-heal', 'false']).end(), 3);
@@ -275,7 +303,7 @@ describe('P12: a single server', () => {
     assert.match(node.logTail(1), /livetea recover --data-dir/);
     assert.doesNotMatch(node.logTail(1), otherNodes);
     assert.match(await ends(offline('verify'), 3), /livetea recover/);
-    await ends(offline('recover', '--yes'));
+    assert.match(await ends(offline('recover', '--yes')), /The events here are kept/);
     node.start();
     await hasAllBut([]);
   });
