@@ -13,9 +13,10 @@ static void report(struct node *node)
     size_t count = event_store_flaws(node->options.store, &first);
     if (first.has_placeholder) {
         node_healing(node, HEALING_EVENT, HEALING_STUCK,
-                     "Message %" PRIu64 " is unreadable (damaged events: %zu). Remove it, or stop "
-                     "the node and take it from a backup: livetea verify --backup FILE",
-                     first.number, count);
+                     "Message %" PRIu64 " is unreadable (damaged events: %zu). If no backup has "
+                     "it, run `livetea remove '%s' %" PRIu64 "`. Otherwise stop the node, and run: "
+                     "livetea verify --backup FILE --data-dir %s",
+                     first.number, count, first.room, first.number, node->options.dir->path);
     } else if (count > 0) {
         node_healing(
             node, HEALING_EVENT, HEALING_REPAIRS, "Event %" PRIu64 " is damaged.%s", first.number,
@@ -121,9 +122,10 @@ void node_mended(struct node *node, int status)
     if (status == ERR_UNREADABLE && has_nobody_a_copy(node)) {
         node_fatal(node, 3,
                    "event %" PRIu64 " of the history in %s is damaged%s. "
-                   "Take it from a backup: livetea verify --backup FILE",
+                   "Take it from a backup: livetea verify --backup FILE --data-dir %s",
                    mender->mending.flaw.number, node->options.dir->path,
-                   node->heartbeats.count == 0 ? "" : ", and no other node has a copy");
+                   node->heartbeats.count == 0 ? "" : ", and no other node has a copy",
+                   node->options.dir->path);
     }
     turn_to_next_flaw(node);
 }

@@ -26,6 +26,7 @@ static bool note(const struct event_store *store, MDB_txn *txn, struct flaw flaw
     if (place < flaws->count) {
         flaws->all[place].has_placeholder = flaw.has_placeholder;
         flaws->all[place].is_erased = flaw.is_erased;
+        memcpy(flaws->all[place].room, flaw.room, sizeof flaw.room);
     } else if (place < FLAWS_MAX) {
         flaws->all[flaws->count++] = flaw;
     }
@@ -85,9 +86,11 @@ int event_of_value(const struct event_store *store, MDB_txn *txn, uint64_t numbe
     }
     if (rv == 0) {
         if (event->number != number) return ERR_DATA;
+        if (!event->is_unreadable) return 0;
         struct flaw flaw = {
             .number = number, .has_placeholder = true, .is_erased = event->is_erased};
-        if (event->is_unreadable) (void)note(store, txn, flaw);
+        memcpy(flaw.room, event->room.at, slice_first(event->room, ROOM_MAX).len);
+        (void)note(store, txn, flaw);
         return 0;
     }
     /* If the value's size is wrong, its page is broken, and a write would damage other rows. */

@@ -17,8 +17,9 @@ struct flaw {
     uint64_t last;     /* the store's last event when the flaw was found */
     uint64_t found_ms; /* clock_ms */
     bool has_placeholder;
-    bool is_erased;  /* its placeholder is, so no text is missing */
-    bool needs_copy; /* it has turned out not to be a message */
+    bool is_erased;          /* its placeholder is, so no text is missing */
+    bool needs_copy;         /* it has turned out not to be a message */
+    char room[ROOM_MAX + 1]; /* of its placeholder */
 };
 
 /* Finds the first flaw after the event `after`. Its number is 0 if there is none. This and the next

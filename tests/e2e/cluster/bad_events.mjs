@@ -99,6 +99,8 @@ test('a single server goes on without a message until a backup supplies it', lim
   await reaches(node, 'stuck'); // nobody has read it
   const status = await ends(cluster.cli(['status']), 1);
   assert.match(status, new RegExp(`Message ${numbers[1]} is unreadable[^]*--backup`));
+  assert.ok(status.includes(`livetea remove 'tea' ${numbers[1]}`), status);
+  assert.ok(status.includes(`--backup FILE --data-dir ${node.dataDir}`), status);
   await node.post('tea', 'today');
   await node.stop();
   assert.match(await ends(verify(node), 3), /is unreadable.*--backup FILE/);
