@@ -527,7 +527,7 @@ static void an_endless_word_is_too_long(void **state)
     buf_printf(&text, "[log]\nfile = /%01000d\n[nowhere]\na = 1\n", 7);
     buf_add_char(&text, '\0');
     assert_error(fixture, text.at, "tea.conf:2: [log] file = /000");
-    assert_non_null(strstr(fixture->errors.at, "000: too long\n"));
+    assert_non_null(strstr(fixture->errors.at, "000: too long: the limit is 1000 bytes\n"));
     assert_non_null(strstr(fixture->errors.at, "tea.conf:4: unknown section [nowhere]\n"));
     buf_close(&text);
 }
