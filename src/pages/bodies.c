@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/not_zeroed.h"
 #include "base/text.h"
+#include "chat/markup/parts.h"
 #include "pages/additions.h"
 #include "pages/attachments.h"
 #include "pages/bot_marks.h"
@@ -12,10 +13,23 @@
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000, BAR_MAX = 64 /* bytes of its tags */ };
 
+/* Leaves out blocks of code, because their lines scroll sideways. */
+static size_t wrapping_code_points(struct slice text)
+{
+    size_t count = text_code_points(text), start = 0, end = 0;
+    while (markup_find_fence(text, end, &start) < text.len) {
+        size_t closing = markup_find_fence(text, start, &end);
+        if (closing == text.len) break;
+        struct slice code = slice_skip(slice_first(text, closing), start);
+        if (slice_contains(code, "\n")) count -= text_code_points(code);
+    }
+    return count;
+}
+
 static bool is_long(struct slice text)
 {
     size_t lines = 1;
-    if (text.len > LONG_CODE_POINTS && text_code_points(text) > LONG_CODE_POINTS) return true;
+    if (text.len > LONG_CODE_POINTS && wrapping_code_points(text) > LONG_CODE_POINTS) return true;
     for (size_t i = 0; i < text.len; i++) {
         if (text.at[i] == '\n' && ++lines > LONG_LINES) return true;
     }

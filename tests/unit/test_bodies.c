@@ -211,6 +211,25 @@ static bool has(const struct shared *html, const char *part)
     return memmem(html->bytes, shared_slice(html).len, part, strlen(part)) != NULL;
 }
 
+static void a_long_line_is_folded_only_if_it_wraps(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *before, *after;
+        bool is_folded;
+    } cases[] = {{"```\n", "\n```\nnote", false},
+                 {"```\n", "", true},
+                 {"```", "```", true},
+                 {"```\ncode\n```\n", "", true}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        LOCAL_BUF(text, 4096);
+        buf_printf(&text, "%s%03000d%s", cases[i].before, 0, cases[i].after);
+        struct shared *html = html_with_files(slice_of("ops"), buf_slice(&text), NULL, 0);
+        assert_int_equal(has(html, "Show all"), cases[i].is_folded);
+        shared_unref(html);
+    }
+}
+
 static void size_and_preview_decide_how_a_file_is_shown(void **state)
 {
     (void)state;
@@ -301,6 +320,7 @@ int main(void)
         cmocka_unit_test(a_message_shows_its_newest_text_and_reactions),
         cmocka_unit_test(a_reply_quotes_what_its_message_says_now),
         cmocka_unit_test(only_the_words_of_the_program_are_translated),
+        cmocka_unit_test(a_long_line_is_folded_only_if_it_wraps),
         cmocka_unit_test(size_and_preview_decide_how_a_file_is_shown),
         cmocka_unit_test(any_text_and_ten_files_fit_the_limit_of_a_text),
         cmocka_unit_test(older_messages_mention_people_of_their_time),
