@@ -35,6 +35,8 @@ struct copy_check {     /* only node_copies.c changes it; times are clock_ms */
 /* Call it once the transport is open. */
 void node_copies_start(struct node *node);
 bool node_is_suspect(const struct node *node);
+/* Is it still a suspect, although members answer it and have had time to call it? */
+bool node_is_unreached(const struct node *node);
 /* Is it restored, and must not begin its new cluster yet? */
 bool node_looks_for_cluster(const struct node *node);
 

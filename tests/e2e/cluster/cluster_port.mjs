@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
+import net from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { ASK, BARRIER, BEAT, Caller, FORM, FORWARD, PRESENCE, RAFT, RPC, challengeSize, forwarded, hello, helloSize, identityOf, proof, raftMessage, raftPreamble, rpcFrame, u16, u32, u64 } from '../../lib/cluster_peer.mjs';
@@ -385,6 +386,18 @@ describe('after the attacks', () => {
     if (absent.isUp) await absent.kill();
     // The others' peers lines have another address.
     absent.start(['--cluster-listen', `127.0.0.1:${port}`]);
+    // It may be a copy, so it opens no link until it has once been reached.
+    await until('it says why it waits', async () => /cluster.advertise leads/.test((await absent.status()).cluster.sentence));
+    const sockets = [];
+    const forwarding = net.createServer(from => {
+      const to = net.connect(port, '127.0.0.1');
+      for (const socket of [from, to]) sockets.push(socket.on('error', () => {}));
+      from.pipe(to).pipe(from);
+    }).listen(absent.clusterPort, '127.0.0.1');
+    await absent.ready().finally(() => {
+      forwarding.close();
+      for (const socket of sockets) socket.destroy();
+    });
     const words = `All 3 nodes are up. None may fail. ${absent.name} cannot be reached by the others.`;
     for (const node of up()) await until(`${node.name} says so`, async () => (await node.status()).cluster.sentence === words);
     const { cluster: seen, members } = await leader.status();
