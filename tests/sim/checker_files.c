@@ -9,6 +9,7 @@
 #include "bad_events.h"
 #include "base/mem.h"
 #include "cluster/members/change.h"
+#include "ledger.h"
 
 enum { TRAILER = 20 }; /* bytes after each piece on disk */
 
@@ -249,8 +250,10 @@ static void check_change(const struct computer *leader, const struct change_view
             voters++;
             holders += is_held(simulation, file, member->name, member == changed);
         }
-        if (2 * holders <= voters && !is_excused(simulation, file))
+        if (2 * holders <= voters && !is_excused(simulation, file)) {
+            if (leader->applied < file->number) ledger_blame_leader(simulation);
             complain(leader, "FILE_LEFT_BEHIND", file);
+        }
         simulation->file_facts[FILES_IN_CHANGES]++;
     }
 }
