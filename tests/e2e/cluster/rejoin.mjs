@@ -150,11 +150,14 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     assert.match((await heals(two.start(), id)).detail, /a node exceeds the page/);
   });
 
-  test('a single server refuses that damage at each start', limit, async t => {
+  test('a single server repairs that damage, unless healing is off', limit, async t => {
     const [node] = (await begin(t, { nodes: 1 })).nodes;
     await crashInMemcpy(node, node);
-    for (let i = 0; i < 2; i++) assert.equal(await node.start().end(), 3, node.logTail());
+    for (let i = 0; i < 2; i++)
+      assert.equal(await node.start(['--cluster-heal=false']).end(), 3, node.logTail());
     assert.match(node.logTail(1), /a node exceeds the page/);
+    await node.start().ready();
+    assert.equal((await node.events({ upTo: 70 }))[69].text, 'cup 69');
   });
 
   test('keeps its data after a crash that no damage has caused', limit, async t => {

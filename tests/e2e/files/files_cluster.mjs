@@ -162,7 +162,8 @@ test('the status counts files: while only one node has them, none may fail', asy
     for (const node of followers) {
       await node.kill();
       for (const name of pathsOf(node, file)) fs.rmSync(name);
-      await node.start(options).ready();
+      node.start(options);
+      await until('it has caught up', async () => /^ready$|does not have all files/m.test((await download(node, '/readyz?verbose')).text));
     }
   };
   await restart(['--files-min-free', '15TiB']);
