@@ -280,8 +280,11 @@ void check_files_result(const struct computer *computer, const struct known_file
     if (request->status == 0 && request->task == FILE_APPEND &&
         request->file.size == file->info.size)
         is_right = memcmp(&request->file.digest, &file->info.digest, sizeof(struct digest)) == 0;
+    /* The clone of a single server knows nobody, and gets neither the event nor its file. */
+    bool is_apart = computer->is_clone && computer->files_view.members_count == 1 &&
+                    computer->applied < file->number;
     if (request->task == FILE_READ && request->status == ERR_NOT_FOUND && file->is_acknowledged &&
-        !file->is_removed && file->wiped == 0)
+        !file->is_removed && file->wiped == 0 && !is_apart)
         complain(computer, "FILE_LOST", file);
     if (!is_right || request->status == ERR_DATA) complain(computer, "FILE_DIFFERS", file);
 }

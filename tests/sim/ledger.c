@@ -545,8 +545,9 @@ static bool has_majority(const struct simulation *simulation, const raft_id *vot
     for (unsigned i = 0; i < simulation->count; i++) {
         const struct computer *computer = &simulation->computers[i];
         /* A node that has joined has no vote until it has stored its first entry. */
-        bool is_too_new =
-            raft_of(computer) != NULL && computer->dir.joined != 0 && ledger_held(computer) == 0;
+        bool has_joined = raft_of(computer) != NULL && computer->dir.joined != 0;
+        bool asks_again = computer->dir.rejoin.step == REJOIN_ASKS;
+        bool is_too_new = (has_joined || asks_again) && ledger_held(computer) == 0;
         if (computer->is_clone || is_too_new || !ledger_may_use_data(computer)) continue;
         for (size_t k = 0; k < count; k++)
             usable += voters[k] == computer->disk.log.id;
