@@ -47,6 +47,7 @@ foreach(function
         EVP_CIPHER_CTX_new EVP_CIPHER_CTX_free
         getaddrinfo scan_forget_beginning                                  # names.c, raft_disk.c
         write ftruncate fsync unlink link mkdir statvfs file_list nftw     # file_disk.c
+        data_dir_check_same
         change_allowed                                                     # checker_files.c
         node_looks_for_cluster                                             # restoring.c
         fallocate formats_common propose_pump)                             # computer.c

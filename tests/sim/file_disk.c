@@ -18,6 +18,7 @@
 #include "computer.h"
 #include "faulty_io.h"
 #include "healings.h"
+#include "store/data_dir.h"
 
 enum { BLOCK = 4096, DESCRIPTORS_MAX = 128 };
 
@@ -442,4 +443,12 @@ int __wrap_nftw(const char *path, walk_fn on_file, int descriptors, int flags)
     for (size_t i = 0; rv == 0 && i < walked_count; i++)
         rv = on_file(walked[i].path, &walked[i].status, walked[i].kind, &walked[i].place);
     return rv;
+}
+
+/* Nothing is mounted here. The calls of each tick would use up the injected errors, which are meant
+ * for reads and writes. */
+WRAP(int, data_dir_check_same, const struct data_dir *dir, struct errmsg *errmsg);
+int __wrap_data_dir_check_same(const struct data_dir *dir, struct errmsg *errmsg)
+{
+    return 0;
 }
