@@ -17,7 +17,7 @@ struct flaw {
     uint64_t last;     /* the store's last event when the flaw was found */
     uint64_t found_ms; /* clock_ms */
     bool has_placeholder;
-    bool is_erased;          /* its placeholder is, so no text is missing */
+    bool is_erased;          /* its placeholder is erased, so no text is missing */
     bool needs_copy;         /* it has turned out not to be a message */
     char room[ROOM_MAX + 1]; /* of its placeholder */
 };

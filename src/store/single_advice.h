@@ -1,4 +1,4 @@
-/* What the operator of a single server can do about damaged data. A member of a larger cluster gets
+/* Tells the operator of a single server how to repair its data. A member of a larger cluster gets
  * data_dir_rejoin_words instead; rejoin_is_single tells the two apart. */
 #pragma once
 #include "store/data_dir.h"

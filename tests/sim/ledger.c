@@ -201,7 +201,7 @@ void ledger_put_back(struct computer *computer)
     struct ledger *ledger = computer->simulation->ledger;
     if (ledger == NULL) return;
     struct lapse *lapse = &ledger->lapses[computer->place];
-    /* What the node did with an earlier image may still lead to a loss. */
+    /* The node's votes and entries from an earlier image may still lead to a loss. */
     bool has_taken_part = lapse->is_open && lapse->has_taken_part;
     *lapse = (struct lapse){.is_open = true,
                             .is_image = computer->copy.is_image,
