@@ -16,6 +16,7 @@
  *   4   batches and all events have version 4 (chat/command.h, chat/event.h). It selects the rules
  *       that docs/formats.md lists
  *   5   batches and all events have version 5; chat/data_formats.h lists its features
+ *   6   likewise, with version 6
  *
  * `livetea finish-upgrade` switches the format with an entry in the log. This is allowed once every
  * member has reported that it reads the new format; for a member that is away, its last report

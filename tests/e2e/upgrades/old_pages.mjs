@@ -11,7 +11,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 
-const earlier = ['0.4.0', '0.3.0', '0.2.0'];
+const earlier = ['0.5.0', '0.4.0', '0.3.0', '0.2.0'];
 assert.ok(earlier.includes(releases.at(-2)), 'the ordinary run needs one of the two newest releases');
 
 for (const release of earlier) describe(`beside release ${release}`, () => {
@@ -70,7 +70,7 @@ for (const release of earlier) describe(`beside release ${release}`, () => {
   });
 
   // Release 0.4.0 sends no parts and no components, and its frame has neither ids nor `data-panel`.
-  for (const [from, age] of release === '0.4.0' ? ['an old', 'a new'].entries() : []) {
+  for (const [from, age] of release >= '0.4.0' ? ['an old', 'a new'].entries() : []) {
     const name = `${age} page keeps its place on the other release, and shows counts and panels`;
     test(name, { ...limit, skip }, async () => {
       const [node, next] = cluster.nodes.slice(from), room = `parts-${from}`;

@@ -282,24 +282,24 @@ function rollingUpgrade(release, oldFormat) {
     await change(two, undefined);
   });
 
-  test('announcements and groups wait', limit, async () => {
+  if (oldFormat < 5) test('announcements and groups wait', limit, async () => {
     const eve = await signIn(two, 'eve');
     for (const body of [{ announcement: true }, { group: true }])
       assert.equal((await ask(two, 'PATCH /api/rooms/lobby', eve, body)).value.error, 'not_yet');
   });
 
-  test('Slack apps wait', limit, async () => {
+  if (oldFormat < 5) test('Slack apps wait', limit, async () => {
     assert.equal((await ask(two, 'POST /api/bots', cluster.token(), { name: 'parrot', app: true })).value.error, 'not_yet');
   });
 
-  test('saving a message waits', limit, async () => {
+  if (oldFormat < 5) test('saving a message waits', limit, async () => {
     const eve = await signIn(two, 'eve');
     const [{ number }] = (await must(two, 'GET /api/rooms/questions/messages', eve)).messages;
     assert.equal((await ask(two, `PUT /api/me/later/${number}`, eve)).value.error, 'not_yet');
     assert.deepEqual(await must(two, 'GET /api/me/later', eve), { items: [] });
   });
 
-  test('a pause and quiet days wait, but the other choices are saved', limit, async () => {
+  if (oldFormat < 5) test('a pause and quiet days wait, but the other choices are saved', limit, async () => {
     const eve = await signIn(two, 'eve'), choose = 'PATCH /api/me/notifications';
     for (const [what, body] of [['PUT /api/me/pause', { expires_in: 60 }], [choose, { quiet_days: ['sun'] }]])
       assert.equal((await ask(two, what, eve, body)).value.error, 'not_yet');
@@ -321,13 +321,13 @@ function rollingUpgrade(release, oldFormat) {
     assert.match(value.message, /^@ola is in as many rooms as possible/);
   });
 
-  test('a choice of language and ui.language wait', limit, async () => {
+  if (oldFormat < 5) test('a choice of language and ui.language wait', limit, async () => {
     const choice = await ask(two, 'PATCH /api/me', await signIn(two, 'eve'), { language: 'de' });
     const setting = await ask(two, 'PATCH /api/cluster/settings', cluster.token(), { 'ui.language': 'de' });
     assert.deepEqual([choice.value.error, setting.value.error], ['not_yet', 'not_yet']);
   });
 
-  test('a public room with a geresh waits, because an old node cannot open it', limit, async () => {
+  if (oldFormat < 5) test('a public room with a geresh waits, because an old node cannot open it', limit, async () => {
     const { room } = await must(two, 'POST /api/rooms', kari, { name: 'plans' });
     for (const what of ['POST /api/rooms', `PATCH /api/rooms/${room}`])
       assert.equal((await ask(two, what, kari, { name: 'צ׳אט' })).value.error, 'not_yet');
@@ -335,12 +335,12 @@ function rollingUpgrade(release, oldFormat) {
   });
 
   const offerCalls = () => ask(two, 'PATCH /api/cluster/settings', cluster.token(), { 'ui.call_url': 'https://meet.example/{id}' });
-  test('ui.call_url waits, because an old node would drop it', limit, async () => {
+  if (oldFormat < 5) test('ui.call_url waits, because an old node would drop it', limit, async () => {
     const { status, value } = await offerCalls();
     assert.deepEqual([status, value.error], [409, 'not_yet']);
   });
 
-  test('the restrictions wait, because an old node would ignore them', limit, async () => {
+  if (oldFormat < 5) test('the restrictions wait, because an old node would ignore them', limit, async () => {
     for (const body of [{ 'chat.create_rooms': 'admins' }, { 'chat.mention_all': 'managers' }])
       assert.equal((await ask(two, 'PATCH /api/cluster/settings', cluster.token(), body)).value.error, 'not_yet');
   });
@@ -377,7 +377,7 @@ function rollingUpgrade(release, oldFormat) {
   });
 }
 
-const formatOf = { '0.3.0': 3, '0.4.0': 4 };
+const formatOf = { '0.3.0': 3, '0.4.0': 4, '0.5.0': 5 };
 assert.ok(releases.at(-2) in formatOf, 'the ordinary run needs one of the two newest releases');
 for (const [release, format] of Object.entries(formatOf)) {
   describe(`a rolling upgrade from ${release} under load`, needs(release),
