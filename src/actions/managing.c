@@ -180,14 +180,30 @@ static void plan_activate(struct task *task)
     if (account != NULL && !account->is_active) task_add(task, EVENT_ACCOUNT_ACTIVATED);
 }
 
+/* The texts of a person's reminders are in their conversation with themselves. An administrator
+ * cannot see that room, so the operator deletes it. */
+static void plan_delete_notes(struct task *task, const struct account *account)
+{
+    struct room_id id;
+    room_id_of_direct(&id, &account->id, 1);
+    const struct room_card *card = catalog_find_id(task->tables.catalog, &id);
+    if (card == NULL) return;
+    struct task_step *step = task_add_in(task, EVENT_ROOM_DELETED, card->key, slice_of(""));
+    step->is_by_operator = true;
+    step->may_be_done = true;
+}
+
 static void plan_erase(struct task *task)
 {
     const struct account *account = take_person(task);
-    if (account != NULL && account->is_active)
+    if (account == NULL) return;
+    if (account->is_active) {
         task_fail(task, 409, "still_active", NULL,
                   N_("Deactivate this account first. Erasing its name cannot be undone."));
-    else if (account != NULL)
-        task_add(task, EVENT_ACCOUNT_ERASED);
+        return;
+    }
+    plan_delete_notes(task, account); /* first, because nobody can repeat an erasure */
+    task_add(task, EVENT_ACCOUNT_ERASED);
 }
 
 static void plan_remove_picture(struct task *task)

@@ -229,9 +229,7 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_TOKEN_SET: return judge_author(judging);
     case EVENT_PUSH_SUBSCRIBED:
         return judging->is_own ? unless(session != NULL, CHAT_NO_CREDENTIAL) : CHAT_FORBIDDEN;
-    case EVENT_PUSH_ENDED:
-        return unless(account_subscriber(account, judging->body.number) != NULL,
-                      CHAT_NO_CREDENTIAL);
+    case EVENT_PUSH_ENDED: return CHAT_ACCEPTED; /* only the leader looks for the subscription */
     case EVENT_SESSION_BEGAN: return judge_session(judging);
     case EVENT_SESSION_RENEWED:
         if (session == NULL || session->way == WAY_PASSWORD)

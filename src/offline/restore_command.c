@@ -115,6 +115,14 @@ static void tell(const struct restore *restore, const struct data_options *optio
     data_tell_start(restore->cli, options->data_dir, node);
 }
 
+static void warn_of_deletions(const struct cli *cli)
+{
+    cli_report(cli, "restore", 0,
+               "all that was deleted after the backup is back: erased accounts,\n"
+               "purged and removed messages, and deleted rooms. Retention times and settings are\n"
+               "the old ones. Search a node's log for 'access changed', and repeat those changes.");
+}
+
 /* The node looks for them at its start, but may not reach them. A trial elsewhere is harmless. */
 static void warn_of_members(const struct cli *cli, const char *data_dir)
 {
@@ -152,6 +160,7 @@ static int run_restore(const struct args *args)
     if (restore.backup.file != cli->in) fclose(restore.backup.file);
     if (rv != 0) return data_failed(args, rv, &restore.errmsg);
     tell(&restore, &options, node);
+    warn_of_deletions(cli);
     warn_of_members(cli, options.data_dir);
     return cli_finish(cli, CLI_DONE);
 }

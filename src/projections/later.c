@@ -131,6 +131,13 @@ static void drop_own(struct projecting *p, const struct sender_id *id)
         drop(p, *row);
 }
 
+/* The last checkpoint may have the person's items, even if none is left now. */
+static void erase_owner(struct projecting *p)
+{
+    drop_own(p, &p->event->account);
+    if (p->news != NULL) p->news->has_erased = true;
+}
+
 void project_later(struct projecting *p)
 {
     const struct event *event = p->event;
@@ -138,7 +145,7 @@ void project_later(struct projecting *p)
     if (event->kind == EVENT_LATER_SET) set(p);
     if (event->kind == EVENT_LATER_DUE) make_due(p);
     if (event->kind == EVENT_TIME_SET_BACK) set_time_back(p);
-    if (event->kind == EVENT_ACCOUNT_ERASED) drop_own(p, &event->account);
+    if (event->kind == EVENT_ACCOUNT_ERASED) erase_owner(p);
     if (event->kind == EVENT_MEMBER_REMOVED && p->room.is_private &&
         id_list_read(&leavers, event->body) && leavers.count > 0)
         drop_own(p, leavers.ids);

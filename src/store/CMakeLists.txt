@@ -22,6 +22,7 @@ livetea_layer(store
         sweep.c
         threads.c
         times.c
+        traces.c
         trusted_date.c
         verify.c
         webhook_cursors.c

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
+#include "store/traces.h"
 
 /* Reads the event that a row of another table points to, so it must exist. */
 static int event_of_row(const struct event_store *store, MDB_txn *txn, const MDB_val *data,
@@ -148,6 +149,7 @@ static int read_from(struct event_reader *reader, uint64_t number, size_t limit,
         }
         bool is_hidden =
             number < deletions.last_cut && !event.is_erased && event_reader_hides(reader, &event);
+        is_hidden |= traces_include(reader->store, reader->txn, &event);
         if (is_hidden ? !pass_erased(&event, on_event, owner)
                       : !on_event(owner, &event, slice_of_val(&data)))
             break;

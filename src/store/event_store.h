@@ -11,7 +11,8 @@
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
  *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C),
  *             "settings" (the number of the last settings_shared, then a CRC-32C),
- *             "set backs" (the list of times.h, then a CRC-32C; from data format 5 on)
+ *             "set backs" (the list of times.h, then a CRC-32C; from data format 5 on),
+ *             "erased" (the list of traces.h; from data format 6 on)
  *
  * The store has the events 1 to N without a gap. Only the store thread writes: event_store_append
  * commits the events of whole raft entries, with a sync. Any thread can read with its own reader.

@@ -12,6 +12,7 @@
  *   placeholder.c   makes what stands for a damaged message
  *   renew.c         replaces a file that has bad pages
  *   rows.c          writes the derived tables
+ *   traces.c        finds what erased people have left in the history
  *   wipe.c          erases texts that are gone, and overwrites what is left of erased ones
  *
  * Only these files include this header.
@@ -320,7 +321,7 @@ int settings_number_get(const struct event_store *store, MDB_txn *txn, uint64_t 
 int set_backs_get(const struct event_store *store, MDB_txn *txn, struct slice *list);
 /* Has a cut deleted the body of this event? It may be erased already. */
 bool event_is_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event);
-/* Erases the body of such an event. Returns LMDB's code. */
+/* Erases the body of such an event, or of a trace (traces.h). Returns LMDB's code. */
 int event_erase_hidden(const struct event_store *store, MDB_txn *txn, const struct event *event);
 
 /* ---- reading all events, verify.c ---- */

@@ -19,7 +19,8 @@ static inline bool event_has_content(const struct event *event)
 int event_reader_get(struct event_reader *reader, uint64_t number, struct event *event,
                      struct slice *bytes);
 
-/* Reads up to `limit` events from `number` on, in order. Those that a cut hides come erased. */
+/* Reads up to `limit` events from `number` on, in order. Those that a cut hides come erased, and
+ * so do the traces of erased people (traces.h). */
 int event_reader_from(struct event_reader *reader, uint64_t number, size_t limit, event_fn on_event,
                       void *owner);
 

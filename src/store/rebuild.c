@@ -6,6 +6,7 @@
 #include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
 #include "store/rows.h"
+#include "store/traces.h"
 
 enum { REBUILD_EVENTS = 256 * 1024, REBUILD_BYTES = 64 * REBUILD_EVENTS };
 
@@ -62,6 +63,7 @@ static int empty_tables(struct event_store *store, struct errmsg *errmsg)
     if (rv == 0) rv = mdb_drop(txn, store->rooms, 0);
     MDB_dbi accounts;
     if (rv == 0 && accounts_table_open(txn, 0, &accounts) == 0) rv = mdb_drop(txn, accounts, 0);
+    if (rv == 0) rv = traces_drop(store, txn);
     MDB_val deletions = val_of("deletions", strlen("deletions"));
     if (rv == 0) rv = mdb_del(txn, store->meta, &deletions, NULL);
     MDB_val set_backs = val_of("set backs", strlen("set backs"));

@@ -7,6 +7,7 @@
 #include "base/not_zeroed.h"
 #include "base/wire.h"
 #include "chat/changes.h"
+#include "store/traces.h"
 
 void rows_init(struct rows *rows, size_t max)
 {
@@ -492,6 +493,17 @@ static int change_account(MDB_txn *txn, MDB_dbi table, const struct sender_id *i
     return rv;
 }
 
+static int put_traces(const struct event_store *store, MDB_txn *txn, const struct event *event,
+                      bool *needs_wipe)
+{
+    struct accounts *all = NULL;
+    if (!traces_are_stale(store, txn, event)) return 0;
+    int rv = accounts_table_read(txn, &all) == 0 ? 0 : MDB_CORRUPTED;
+    if (rv == 0) rv = traces_put(store, txn, all, event->number, needs_wipe);
+    accounts_unref(all);
+    return rv;
+}
+
 static int put_account(struct rows *rows, const struct event_store *store, MDB_txn *txn,
                        const struct event *event)
 {
@@ -510,6 +522,7 @@ static int put_account(struct rows *rows, const struct event_store *store, MDB_t
     accounts_unref(all);
     for (size_t i = 0; rv == 0 && i < erasures.count; i++)
         rv = erase(store, txn, erasures.numbers[i]);
+    if (rv == 0) rv = put_traces(store, txn, event, &erasures.needs_wipe);
     if (erasures.needs_wipe && event->number > rows->last_erasure)
         rows->last_erasure = event->number;
     return rv;

@@ -11,6 +11,7 @@
 #include "chat/changes.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"
+#include "store/traces.h"
 
 enum { PROGRESS_EVERY = 8192 };
 
@@ -95,8 +96,9 @@ struct verify {
     MDB_dbi table; /* the one that is being checked */
     const char *name;
     uint64_t rows;
-    uint64_t messages; /* events of this kind */
-    bool is_wiped;     /* there was a cut, and a wipe has followed the last one */
+    uint64_t messages;   /* events of this kind */
+    bool is_wiped;       /* there was a cut, and a wipe has followed the last one */
+    uint64_t traces_end; /* see traces.h */
 };
 
 __attribute__((format(printf, 3, 4))) static int bad_row(struct verify *verify, uint64_t number,
@@ -197,6 +199,10 @@ static int look_for_both(void *owner, const struct event *event, struct errmsg *
         rv = bad_event(verify->damage, event->number, verify->errmsg,
                        event->body.len > 0 ? "it was deleted, but its text is still there"
                                            : "it was deleted, but its files are still listed");
+    if (rv == 0 && verify->traces_end <= verify->walk.store->marks.wiped &&
+        traces_include(verify->walk.store, verify->walk.txn, event))
+        rv = bad_event(verify->damage, event->number, verify->errmsg,
+                       "its owner was erased, but its text is still there");
     if (is_message(event)) verify->messages++;
     if (rv == 0 && is_message(event) && event->thread != 0)
         rv = check_listed(verify, event, changes.is_removed);
@@ -327,6 +333,8 @@ static int check_meta(struct verify *verify, const struct deletions *stored)
     if (settings_number_get(verify->walk.store, verify->walk.txn, &number) != 0 ||
         number != verify->walk.chat->last_settings)
         return bad_row(verify, 0, "does not name the last shared settings");
+    if (traces_end(verify->walk.store, verify->walk.txn, &number) != 0)
+        return bad_row(verify, 0, "has a damaged list of erased accounts");
     struct slice set_backs;
     if (set_backs_get(verify->walk.store, verify->walk.txn, &set_backs) != 0 ||
         set_backs_total_ms(set_backs) != verify->walk.chat->set_back_ms)
@@ -356,6 +364,7 @@ int event_store_verify(struct event_store *store, event_store_progress_fn on_pro
     struct deletions deletions;
     if (deletions_get(store, verify.walk.txn, &deletions) != 0) deletions.last_cut = UINT64_MAX;
     verify.is_wiped = deletions.last_cut != 0 && deletions.last_cut <= store->marks.wiped;
+    (void)traces_end(store, verify.walk.txn, &verify.traces_end); /* check_meta reports damage */
     rv = event_walk(&verify.walk, errmsg);
     if (rv == 0) rv = check_meta(&verify, &deletions);
     if (rv == 0) rv = check_rows(&verify, store->streams, "streams");

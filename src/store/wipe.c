@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
+#include "store/traces.h"
 
 enum {
     PAGE_HEAD = 16,
@@ -91,7 +92,7 @@ static int put_marks(struct event_store *store, uint64_t wiped, struct errmsg *e
     return rv;
 }
 
-/* ---- texts that a cut has deleted ---- */
+/* ---- texts that a cut has deleted, and traces of erased people ---- */
 
 /* Erases some of those before the event `end`. Sets `bytes` to about how much it has written. */
 static int erase_some(const struct event_store *store, MDB_txn *txn, size_t *number, uint64_t end,
@@ -104,7 +105,8 @@ static int erase_some(const struct event_store *store, MDB_txn *txn, size_t *num
         struct slice encoded;
         int rv = event_get(store, txn, ++*number, &event, &encoded);
         if (rv != 0) return rv == ERR_UNREADABLE ? FLAW_MET : MDB_CORRUPTED;
-        if (!event_has_content(&event) || !event_is_hidden(store, txn, &event)) continue;
+        if (!event_has_content(&event)) continue;
+        if (!event_is_hidden(store, txn, &event) && !traces_include(store, txn, &event)) continue;
         *bytes += encoded.len + (*number > erased + NEAR_EVENTS || is_change(&event) ? PAGE : 0);
         erased = *number;
         rv = event_erase_hidden(store, txn, &event);
@@ -119,11 +121,13 @@ static int erase_cuts(struct wipe *wipe, struct event_store *store, struct errms
     struct deletions deletions;
     MDB_txn *txn = NULL;
     size_t number = wipe->number;
-    uint64_t bytes = 0;
+    uint64_t bytes = 0, end = 0;
     int rv = event_store_begin(store, &txn, errmsg);
     if (rv != 0) return rv;
     rv = deletions_get(store, txn, &deletions) == 0 ? 0 : MDB_CORRUPTED;
-    uint64_t end = deletions.last_cut < wipe->removed ? deletions.last_cut : wipe->removed;
+    if (traces_end(store, txn, &end) != 0) rv = MDB_CORRUPTED;
+    if (end < deletions.last_cut) end = deletions.last_cut;
+    if (end > wipe->removed) end = wipe->removed;
     if (end <= store->marks.wiped) end = 0;
     if (rv == 0) rv = erase_some(store, txn, &number, end, &bytes);
     if (rv != 0 || bytes == 0) mdb_txn_abort(txn);

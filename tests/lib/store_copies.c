@@ -68,10 +68,12 @@ static void take(struct fixture *copy, const struct event *event)
 static void check_erasure(const struct chat *chat, const struct event *event)
 {
     const struct room_card *card = catalog_find(chat->catalog, event->room);
-    if (is_account_kind(event->kind))
-        assert_int_equal(
-            event->is_erased,
-            declared_is_replaced(accounts_find(chat->accounts, &event->account), event));
+    const struct account *account = accounts_find(chat->accounts, &event->account);
+    if (event->kind == EVENT_PUSH_SUBSCRIBED)
+        assert_int_equal(event->is_erased,
+                         account->is_erased && event->version >= FORMAT_ERASED_TRACES);
+    else if (is_account_kind(event->kind))
+        assert_int_equal(event->is_erased, declared_is_replaced(account, event));
     if (event->kind == EVENT_ROOM_RENAMED && card != NULL && room_is_private(event->room))
         assert_int_equal(event->is_erased, card->state.title_number != event->number);
 }

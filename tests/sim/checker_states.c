@@ -91,6 +91,9 @@ static void close_history(struct history *history)
 /* Does the later event replace or delete the body of the earlier one? */
 static bool ends(const struct event *later, const struct event *event)
 {
+    if (later->kind == EVENT_ACCOUNT_ERASED && later->version >= FORMAT_ERASED_TRACES &&
+        (event->kind == EVENT_PUSH_SUBSCRIBED || event->kind == EVENT_LATER_SET))
+        return sender_id_equal(&later->account, &event->sender_id);
     switch ((int)later->kind) {
     case EVENT_MESSAGE_REMOVED:
     case EVENT_DESCRIPTION_REMOVED: return later->about == event->number;

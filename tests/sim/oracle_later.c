@@ -11,7 +11,7 @@ struct oracle_step oracle_step_of(const struct event *event)
                                .about = event->about,
                                .at_ms = (uint64_t)event->at_ms};
     struct slice body = event->body;
-    if (event->kind == EVENT_LATER_DUE &&
+    if (event->kind == EVENT_LATER_DUE && !event->is_erased &&
         !slice_to_bytes(slice_cut(&body, ' '), &step.person, sizeof step.person))
         abort();
     step.is_done = !slice_to_u64(body, &step.due_ms);

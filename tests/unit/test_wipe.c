@@ -552,6 +552,72 @@ static void an_erased_person_leaves_the_file(void **state)
     check_store_and_file(fixture);
 }
 
+/* Returns the number of a subscription whose address ends with `device`. */
+static uint64_t subscribe(struct fixture *fixture, unsigned person, const char *device)
+{
+    char body[ACCOUNT_BODY_MAX];
+    snprintf(body, sizeof body, "%s%s", subscription_body(sign_in(fixture, person, "Firefox")),
+             device);
+    return must_act(fixture, person, EVENT_PUSH_SUBSCRIBED, person, body);
+}
+
+static void an_upgrade_erases_the_push_addresses_of_erased_people(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_ERASED_TRACES - 1;
+    subscribe(fixture, KARI, "kept-device");
+    subscribe(fixture, OLA, "forgotten-device");
+    team_about = must_act(fixture, OLA, EVENT_MESSAGE_SENT, OLA, "hello");
+    must_act(fixture, OLA, EVENT_LATER_SET, OLA, "0"); /* its version must keep its body */
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, OLA, "");
+    append_rest(fixture, 1);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, "forgotten-device"), 1);
+
+    team_format = FORMAT_ERASED_TRACES;
+    sign_in(fixture, KARI, "Firefox");
+    append_rest(fixture, 1);
+    assert_true(wipe_is_needed(fixture->store));
+    check_store_and_file(fixture);
+    wipe_all(fixture);
+    assert_int_equal(count_in_file(fixture, "forgotten-device"), 0);
+    assert_int_equal(count_in_file(fixture, "kept-device"), 1);
+    check_store_and_file(fixture);
+
+    sign_in(fixture, KARI, "Firefox");
+    append_rest(fixture, 1);
+    assert_false(wipe_is_needed(fixture->store));
+}
+
+/* A node may fetch the subscription from another store, and then get its end from raft's log. */
+static void the_end_of_an_erased_subscription_applies(void **state)
+{
+    struct fixture *fixture = *state;
+    struct chat late;
+    struct event event;
+    begin_team(fixture);
+    uint64_t number = subscribe(fixture, OLA, "phone");
+    erase_event(fixture, number);
+    chat_init(&late, &fixture->chat.limits);
+    for (size_t i = 0; i < number; i++) {
+        assert_int_equal(event_decode(&event, shared_slice(fixture->events[i]), NULL), 0);
+        assert_int_equal(chat_take(&late, &event, NULL), 0);
+    }
+    struct command end = {.kind = EVENT_PUSH_ENDED,
+                          .room = slice_of(""),
+                          .sender = slice_of(""),
+                          .sender_id = event.account,
+                          .account = event.account,
+                          .text = slice_from(body_of("%zu", (size_t)number)),
+                          .id = id_of(number + 1),
+                          .unseen_up_to = number,
+                          .salt = {.is_set = true},
+                          .format = team_format};
+    assert_int_equal(chat_apply(&late, &end, number, &event), CHAT_APPLIED);
+    chat_close(&late);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -568,6 +634,8 @@ int main(void)
         STORE_TEST(no_history_leaves_a_removed_text),
         STORE_TEST(a_replaced_password_leaves_the_file),
         STORE_TEST(an_erased_person_leaves_the_file),
+        STORE_TEST(an_upgrade_erases_the_push_addresses_of_erased_people),
+        STORE_TEST(the_end_of_an_erased_subscription_applies),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

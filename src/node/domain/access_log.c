@@ -4,49 +4,104 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "chat/event.h"
+#include "chat/permissions.h"
 
-/* Sessions and links do not survive a restore. The end of an unknown credential is logged, because
- * the table may be some events old. */
-static bool takes_access(const struct event *event, const struct accounts *before)
+enum undone_when {
+    UNDONE_NEVER,
+    UNDONE_ALWAYS,
+    UNDONE_IF_HAD_TOKEN,
+    UNDONE_IF_HAD_PROOF, /* a password or an identity */
+    UNDONE_IF_HAD_PICTURE,
+    UNDONE_IF_ENDS_TOKEN, /* sessions and links do not survive a restore */
+    UNDONE_UNLESS_PURGE   /* a purge has one line: journald would drop others in a flood */
+};
+
+/* The kinds that take access or data away, or show that such a change is not to be repeated.
+ * docs/backups.md lists the same ones. */
+static const struct undone {
+    enum undone_when when;
+    const char *body_name; /* in the line; NULL leaves the body out */
+} undone[EVENT_KINDS] = {
+    [EVENT_MEMBER_REMOVED] = {UNDONE_ALWAYS, "account"},
+    [EVENT_ROOM_ARCHIVED] = {UNDONE_ALWAYS, "archived"},
+    [EVENT_ROOM_ANNOUNCEMENT_SET] = {UNDONE_ALWAYS, "announcement"},
+    [EVENT_ROLE_SET] = {UNDONE_ALWAYS, "role"},
+    [EVENT_GUEST_ROLE_SET] = {UNDONE_ALWAYS, NULL},
+    [EVENT_GUEST_INVITED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_GUEST_CREATED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_ACCOUNTS_ENABLED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_ACCOUNT_DEACTIVATED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_ACCOUNT_ACTIVATED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_PROVIDER_REFUSED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_CREDENTIAL_ENDED] = {UNDONE_IF_ENDS_TOKEN, NULL},
+    [EVENT_TOKEN_SET] = {UNDONE_IF_HAD_TOKEN, NULL},
+    [EVENT_PASSWORD_SET] = {UNDONE_IF_HAD_PROOF, NULL},
+    [EVENT_IDENTITY_LINKED] = {UNDONE_IF_HAD_PROOF, NULL},
+    [EVENT_RESET_LINK_MADE] = {UNDONE_IF_HAD_PROOF, NULL},
+    [EVENT_FACTOR_SET] = {UNDONE_ALWAYS, NULL},
+    [EVENT_FACTOR_ENDED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_SIGN_IN_RULE_SET] = {UNDONE_ALWAYS, "rule"},
+    [EVENT_SETTINGS_SHARED] = {UNDONE_ALWAYS, NULL},
+
+    [EVENT_PURGE_BEGAN] = {UNDONE_ALWAYS, "account"},
+    [EVENT_ACCOUNT_ERASED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_PICTURE_SET] = {UNDONE_IF_HAD_PICTURE, NULL},
+    [EVENT_ROOM_DELETED] = {UNDONE_ALWAYS, NULL},
+    [EVENT_RETENTION_SET] = {UNDONE_ALWAYS, "keep"},
+    [EVENT_ROOM_RETENTION_SET] = {UNDONE_ALWAYS, "keep"},
+    [EVENT_MESSAGE_REMOVED] = {UNDONE_UNLESS_PURGE, NULL},
+    [EVENT_DESCRIPTION_REMOVED] = {UNDONE_UNLESS_PURGE, NULL},
+    [EVENT_REACTION_REMOVED] = {UNDONE_ALWAYS, "reaction"},
+};
+
+/* An unknown credential counts, because the table of accounts may be some events old. */
+static bool may_end_token(const struct event *event, const struct account *account)
 {
-    enum event_kind kind = event->kind;
-    if (kind == EVENT_MEMBER_REMOVED || kind == EVENT_ROOM_DELETED) return true;
-    if (!is_account_kind(kind)) return false;
-    const struct account *account = accounts_find(before, &event->account);
-    if (kind == EVENT_TOKEN_SET)
-        return account != NULL && account_first(account, CREDENTIAL_TOKEN) != NULL;
-    if (kind == EVENT_PASSWORD_SET || kind == EVENT_RESET_LINK_MADE)
-        return account != NULL && account->proof_number != 0;
-    if (kind == EVENT_CREDENTIAL_ENDED) {
-        uint64_t number = 0;
-        (void)slice_to_u64(event->body, &number);
-        const struct credential *ended =
-            account == NULL ? NULL : account_credential(account, number);
-        return ended == NULL || ended->kind == CREDENTIAL_TOKEN;
-    }
-    /* An activation shows that a deactivation is not to be repeated. */
-    return kind == EVENT_ACCOUNT_DEACTIVATED || kind == EVENT_ACCOUNT_ACTIVATED ||
-           kind == EVENT_ACCOUNT_ERASED || general_kind(kind) == EVENT_ROLE_SET ||
-           kind == EVENT_PROVIDER_REFUSED || kind == EVENT_FACTOR_SET ||
-           kind == EVENT_FACTOR_ENDED || kind == EVENT_SIGN_IN_RULE_SET;
+    uint64_t number = 0;
+    (void)slice_to_u64(event->body, &number);
+    const struct credential *ended = account_credential(account, number);
+    return ended == NULL || ended->kind == CREDENTIAL_TOKEN;
 }
 
-void access_log_event(const struct event *event, const struct accounts *before)
+static bool is_by_operator(const struct event *event)
 {
+    struct sender_id id;
+    sender_id_of_api(&id, slice_of(OPERATOR_NAME));
+    return sender_id_equal(&id, &event->sender_id);
+}
+
+static bool is_logged(const struct event *event, const struct accounts *before, bool is_purging)
+{
+    const struct account *account =
+        is_account_kind(event->kind) ? accounts_find(before, &event->account) : NULL;
+    switch (undone[event->kind].when) {
+    case UNDONE_NEVER: break;
+    case UNDONE_ALWAYS: return true;
+    case UNDONE_IF_HAD_TOKEN: return account_first(account, CREDENTIAL_TOKEN) != NULL;
+    case UNDONE_IF_HAD_PROOF: return account != NULL && account->proof_number != 0;
+    case UNDONE_IF_HAD_PICTURE: return account != NULL && account->picture_number != 0;
+    case UNDONE_IF_ENDS_TOKEN: return may_end_token(event, account);
+    case UNDONE_UNLESS_PURGE: return !is_purging || !is_by_operator(event);
+    }
+    return false;
+}
+
+void access_log_event(const struct event *event, const struct accounts *before, bool is_purging)
+{
+    if (!is_logged(event, before, is_purging)) return;
     char room[LOG_LINE_MAX / 2];
-    if (!takes_access(event, before)) return;
+    const char *body_name = undone[event->kind].body_name;
     LOCAL_BUF(facts, LOG_LINE_MAX);
     buf_add(&facts, event_kinds[event->kind].type);
-    if (event->kind != EVENT_ROOM_DELETED) buf_add(&facts, slice_of(" account="));
-    if (event->kind == EVENT_MEMBER_REMOVED) buf_add(&facts, event->body);
-    if (is_account_kind(event->kind))
+    if (is_account_kind(event->kind)) {
+        buf_add(&facts, slice_of(" account="));
         buf_add_hex(&facts, &event->account, sizeof event->account);
-    else
+    }
+    if (body_name != NULL && !event->is_erased)
+        buf_printf(&facts, " %s=%.*s", body_name, (int)event->body.len, event->body.at);
+    if (event->room.len > 0)
         buf_printf(&facts, " room=%s", log_quote(room, sizeof room, event->room));
-    if (event->kind == EVENT_ROLE_SET || event->kind == EVENT_SIGN_IN_RULE_SET)
-        buf_printf(&facts, " %s=%.*s", event->kind == EVENT_ROLE_SET ? "role" : "rule",
-                   (int)event->body.len, event->body.at);
+    if (event->about != 0) buf_printf(&facts, " about=%" PRIu64, event->about);
     buf_printf(&facts, " number=%" PRIu64 " at=", event->number);
     clock_add_rfc3339(&facts, event->at_ms, false);
     log_each("access changed", "event=%.*s", (int)facts.len, facts.at);

@@ -93,10 +93,12 @@ test('every node logs the changes to access that a restore undoes, and restore s
   }
   await change('DELETE /api/me/token');
   await change('POST /api/accounts/olav/deactivate', {});
+  const history = (await cluster.cli(['export', '-'])).out.trim().split('\n').map(line => JSON.parse(line));
+  const enabled = history.find(event => event.type === 'accounts_enabled');
   for (const one of cluster.nodes) {
     await until(`${one.name} has logged it`, () => one.log().includes('account_deactivated'));
     assert.deepEqual([...one.log().matchAll(/access changed event=(.*) number=\d+ at=\d{4}-/g)].map(match => match[1]), [
-      ...Array(removals).fill(`member_removed account=${ids.olav} room="${room}"`),
+      `accounts_enabled account=${enabled.account}`, ...Array(removals).fill(`member_removed account=${ids.olav} room="${room}"`),
       `credential_ended account=${ids.kari}`, `account_deactivated account=${ids.olav}`]);
     assert.doesNotMatch(one.log(), /layoffs|olav/i);
   }

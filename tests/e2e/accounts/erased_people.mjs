@@ -1,0 +1,160 @@
+// What erasing a person deletes, and how an operator repeats deletions after a restore.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { run, top } from '../../lib/cluster.mjs';
+import { filesWith, verified } from '../../lib/erasure.mjs';
+import { PushService, pushArgs } from '../../lib/push_service.mjs';
+import { outputOf } from '../../lib/requests.mjs';
+import { subscribe } from '../../lib/subscribers.mjs';
+import { addPerson, must, operate, startTeam } from '../../lib/team.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(120_000) };
+const matches = (text, pattern) => [...text.matchAll(pattern)].map(match => match[1]);
+
+/* Gives a person three push addresses and two reminders. Resolves to the stored texts. */
+async function leaveTraces(node, service, login, token, due) {
+  const addDevice = async () => (await subscribe(node, token, service)).path;
+  const texts = [await addDevice(), await addDevice()]; // the second replaces the first
+  await must(node, 'DELETE /api/me/push', token);
+  texts.push(await addDevice());
+  const { room } = await must(node, 'POST /api/direct', token, { with: [login] });
+  const text = `call the doctor of ${login}`;
+  const note = await must(node, `POST /api/rooms/${room}/messages`, token, { text });
+  const past = new Date(Date.now() - 20_000);
+  await must(node, `PUT /api/me/later/${note.number}`, token, { due: past });
+  await until('it is due', async () => (await must(node, 'GET /api/me/unread', token)).reminders);
+  const { number } = await must(node, 'POST /api/rooms/lobby/messages', token, { text: 'hello' });
+  await must(node, `PUT /api/me/later/${number}`, token, { due });
+  return [...texts, text, `${past.getTime()}`, `${due.getTime()}`];
+}
+
+test('push addresses and reminders leave disks, backups and exports', limit, async t => {
+  const service = await PushService.start();
+  t.after(() => service.stop());
+  const env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
+  const cluster = await startTeam({ nodes: 3, options: pushArgs(service), env });
+  t.after(() => cluster.down());
+  const [node, absent, emptied] = cluster.nodes;
+  const file = name => path.join(cluster.dir, name);
+  const kari = await addPerson(cluster, 'kari', { role: 'admin' });
+  const olav = await addPerson(cluster, 'olav');
+  const due = new Date('2099-01-02T03:04:05.678Z');
+  const kept = await leaveTraces(node, service, 'kari', kari, new Date('2098-01-01'));
+  const gone = await leaveTraces(node, service, 'olav', olav, due);
+  await cluster.level();
+  await absent.stop();
+  for (const text of gone) assert.notDeepEqual(filesWith(absent, text), [], text);
+
+  await must(node, 'POST /api/accounts/olav/deactivate', kari, {});
+  await must(node, 'DELETE /api/accounts/olav', kari);
+  for (const [save, load] of Object.entries({ backup: 'restore', export: 'import' })) {
+    await outputOf(cluster.cli([save, file(save)]));
+    const bytes = fs.readFileSync(file(save));
+    const expected = kept.filter(text => save === 'backup' || !text.startsWith('/push/'));
+    assert.deepEqual(
+      [...kept, ...gone].filter(text => bytes.includes(text)),
+      expected,
+    );
+    await outputOf(run([load, file(save), '--data-dir', file(load)]));
+    await outputOf(run(['verify', '--rebuild', '--data-dir', file(load)]));
+  }
+
+  await absent.start().ready();
+  const inCheckpoint = Buffer.from(new BigUint64Array([BigInt(due.getTime())]).buffer);
+  const isWiped = one =>
+    until(
+      `${one.name} is wiped`,
+      () => {
+        assert.deepEqual(filesWith(one, ...gone, inCheckpoint), []);
+        return true;
+      },
+      40_000,
+      500,
+    );
+  for (const one of cluster.nodes) await isWiped(one);
+  for (const one of cluster.nodes) await verified(one);
+
+  await emptied.stop();
+  fs.rmSync(emptied.dataDir, { recursive: true });
+  emptied.start();
+  await until(
+    'it has healed',
+    async () => {
+      const { healing } = await emptied.member(emptied.name);
+      return healing.some(({ step }) => step === 'done');
+    },
+    60_000,
+    200,
+  );
+  await cluster.level();
+  await verified(emptied);
+  await isWiped(emptied);
+  for (const text of kept) assert.notDeepEqual(filesWith(emptied, text), [], text);
+});
+
+test('the log has the deletions that a restore undoes, and restore names them', limit, async t => {
+  const cluster = await startTeam();
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  const olav = await addPerson(cluster, 'olav');
+  const [{ id }] = (await operate(cluster, 'GET /api/accounts')).accounts;
+  const say = text => must(node, 'POST /api/rooms/lobby/messages', olav, { text });
+  const cli = (...args) => outputOf(cluster.cli(args));
+  const own = await say('removed by its sender');
+  const moderated = await say('removed by the operator');
+  await say('purged');
+  await must(node, 'POST /api/rooms', olav, { name: 'old' });
+  const backup = path.join(cluster.dir, 'a.bak');
+  await cli('backup', backup);
+
+  await must(node, `DELETE /api/rooms/lobby/messages/${own.number}`, olav);
+  await cli('remove', 'lobby', `${moderated.number}`);
+  await must(node, 'PATCH /api/rooms/old', olav, { archived: true });
+  await cli('retention', '90d', '--yes');
+  await cli('retention', '30d', '--room', 'lobby', '--yes');
+  await cli('delete-room', 'old', '--yes');
+  await cli('purge', id, '--yes');
+  await until('the purge ends', async () => (await cli('export', '-')).includes('purge_ended'));
+  await cli('accounts', 'deactivate', 'olav');
+  await cli('accounts', 'erase', 'olav');
+  await until('it is logged', () => node.log().includes('access changed event=account_erased'));
+
+  const { code, out, err } = await run(['restore', backup, '--data-dir', `${backup}.restored`]);
+  const count = Number(/Restored (\d+) events/.exec(out)[1]);
+  const lines = [...node.log().matchAll(/access changed event=(.*) number=(\d+)/g)];
+  assert.deepEqual(
+    lines.filter(line => Number(line[2]) > count).map(line => line[1]),
+    [
+      `message_removed room="lobby" about=${own.number}`,
+      `message_removed room="lobby" about=${moderated.number}`,
+      'room_archived archived=yes room="old"',
+      'retention_set keep=90d',
+      'room_retention_set keep=30d room="lobby"',
+      'room_deleted room="old"',
+      `purge_began account=${id}`,
+      `account_deactivated account=${id}`,
+      `account_erased account=${id}`,
+    ],
+  );
+  assert.match(err, /erased accounts.*purged.*deleted rooms.*'access changed'/s);
+  assert.equal(code, 0);
+});
+
+test('the manual lists what is logged, and that is all that managers can take away', () => {
+  const read = file => fs.readFileSync(path.join(top, file), 'utf8');
+  const source = read('src/node/domain/access_log.c');
+  const logged = matches(source, /\[EVENT_(\w+)\] = \{UNDONE/g).map(name => name.toLowerCase());
+  const [table] = /^\| `event` \|.*?\n\n/ms.exec(read('docs/backups.md'));
+  const [, ...listed] = matches(table, /^\|(.*?)\|/gm).flatMap(cell => matches(cell, /`(\w+)`/g));
+  assert.deepEqual(listed.sort(), logged.sort());
+
+  const managing = matches(read('src/chat/kinds.h'), /X\(\w+, "(\w+)",[^"]*BY_(?:ADMIN|MANAGER)/g);
+  assert.deepEqual(
+    managing.filter(type => !logged.includes(type)),
+    ['invitation_made', 'room_renamed', 'room_default_set', 'team_named', 'room_group_set'],
+    'a kind that takes access or data away needs a row in access_log.c',
+  );
+});
