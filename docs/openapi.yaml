@@ -2417,7 +2417,9 @@ components:
     Gone:
       type: object
       required: [done]
-      properties: {done: {type: boolean, enum: [true]}}
+      properties:
+        done: {type: boolean, enum: [true]}
+        guest_may_return: &guestMayReturn {type: boolean, description: "This request has ended a guest's account or link, while a proxy or provider makes each newcomer a member"}
     Person:
       type: object
       required: [id, login, name, role, active, created_at]
@@ -2429,6 +2431,9 @@ components:
         active: {type: boolean}
         unclaimed: {type: boolean, description: 'Imported, and has never signed in. Absent otherwise'}
         refused: {type: boolean, description: 'Only in the list: the provider has refused them since their last sign-in'}
+        waiting: {type: boolean, description: 'Only in the list: they joined as a guest without an invitation, and have had no room or other role'}
+        newcomers_wait: &newcomersWait {type: boolean, description: 'This request has changed the default of `accounts.newcomers` to `guest`'}
+        guest_may_return: *guestMayReturn
         second_factor: {type: boolean, description: Absent without one}
         signs_in_by: {type: string, enum: [password, provider, proxy], description: Absent for a bot}
         created_at: *time
@@ -2501,6 +2506,7 @@ components:
         email: *fromSlack
         role: {type: string, enum: [member, admin, guest]}
         uses_left: {type: integer, description: Of an invitation}
+        newcomers_wait: *newcomersWait
         stops_newcomers: {type: boolean, description: 'Of an invitation for guests: until it is used or revoked, the proxy or provider admits no newcomer without an invitation'}
         ended: {type: boolean, description: 'A listed invitation no longer works. For example, it has expired or is from before a restore'}
         by: {type: string, description: Who made a listed invitation}
@@ -2622,6 +2628,7 @@ components:
             http: {type: string, description: Its URL for browsers}
             address: *private
             data_dir: *private
+            choose_newcomers: {type: boolean, description: 'The chat has guests from data format 5, and should set `accounts.newcomers`. Private; absent otherwise'}
             old_secret: {type: boolean, description: "Its secret's file has a second line. Private; absent otherwise"}
             reserves:
               type: array

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "actions/actions.h"
+#include "actions/newcomers.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
 #include "chat/all_accounts.h"
@@ -354,18 +355,23 @@ static struct sender_id newcomer_id(const struct task *task)
     return id;
 }
 
-/* An invitation names nobody, and neither a proxy nor `everybody` tells a guest from a colleague.
- * So while a guest is expected, any newcomer may be that guest. A link that no longer works still
- * counts until an administrator revokes it, because its guest may come late. */
-static bool may_be_invited_guest(const struct task *task)
+/* Plans the account of somebody without an invitation. A domain or a group proves a colleague. */
+static bool plan_uninvited(struct task *task, const struct sender_id *id)
 {
-    if (task->outsider.person.has_rules) return false;
-    for (size_t i = 0; i < accounts_count(task->tables.accounts); i++) {
-        const struct account *inviter = accounts_at(task->tables.accounts, i);
-        for (size_t k = 0; k < inviter->credentials_count; k++)
-            if (credential_awaits_guest(&inviter->credentials[k])) return true;
-    }
-    return false;
+    const struct task_tables *tables = &task->tables;
+    bool is_colleague = task->outsider.person.has_rules;
+    enum role role = is_colleague ? ROLE_MEMBER : newcomers_role(tables->config, tables->accounts);
+    /* Before FORMAT_NEWCOMERS, nobody can join as a guest without an invitation. */
+    bool needs_invitation = role == ROLE_GUEST
+                                ? tables->format < FORMAT_NEWCOMERS
+                                : !is_colleague && newcomers_may_be_invited(tables->accounts);
+    if (needs_invitation)
+        return refuse(task, N_("This chat is expecting a guest, so every newcomer needs an "
+                               "invitation. Open your link, or ask an administrator for one."));
+    act_as(task, id);
+    enum event_kind kind = role == ROLE_GUEST ? EVENT_GUEST_CREATED : EVENT_ACCOUNT_CREATED;
+    task_add(task, kind)->body.role = role;
+    return true;
 }
 
 static bool plan_newcomer(struct task *task)
@@ -397,12 +403,8 @@ static bool plan_newcomer(struct task *task)
         return refuse(task,
                       N_("A guest has your login. If that is you, sign in with your password. "
                          "If not, ask an administrator for an invitation."));
-    } else if (may_be_invited_guest(task)) {
-        return refuse(task, N_("This chat is expecting a guest, so every newcomer needs an "
-                               "invitation. Open your link, or ask an administrator for one."));
-    } else {
-        act_as(task, &id);
-        task_add(task, EVENT_ACCOUNT_CREATED)->body.role = ROLE_MEMBER;
+    } else if (!plan_uninvited(task, &id)) {
+        return false;
     }
     /* Before a second account is created, the page offers to link the first one. */
     if (outsider->way == WAY_PROVIDER && namesake != NULL && namesake->is_active &&

@@ -1,6 +1,7 @@
 #include "actions/task.h"
 
 #include "actions/codes.h"
+#include "actions/newcomers.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
@@ -122,6 +123,7 @@ bool task_plan(struct task *task)
     if (task->outcome.status != 0) return false;
     for (size_t i = 0; i < task->steps_count; i++)
         if (!check_texts(task, &task->steps[i])) return false;
+    newcomers_review(task);
     return check_lapsed_role(task);
 }
 

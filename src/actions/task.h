@@ -117,6 +117,8 @@ struct task {
     struct slice summary;         /* of a deletion or a rule: what it does, in sentences */
     struct event first;           /* of the thread that it is about; only the head, and its room */
     bool is_unconfirmed;          /* the task only has its summary, and sent nothing */
+    bool makes_newcomers_wait;    /* it changes the default of accounts.newcomers to `guest` */
+    bool forgets_guest;           /* it ends an account or link whose guest can join as a member */
 
     /* ---- for plans ---- */
     struct task_tables tables;

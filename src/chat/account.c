@@ -248,6 +248,7 @@ static void create(struct account *account, const struct event *event,
                                 .created_ms = event->at_ms,
                                 .invitation = body->number};
     if (event->kind == EVENT_ACCOUNTS_ENABLED) account->role = ROLE_OPERATOR;
+    if (body->role == ROLE_GUEST && account->is_admitted) account->waiting_number = event->number;
     if (body->role != ROLE_BOT) return;
     account->created_ms = body->created_ms;
     set_text(account->login, sizeof account->login, body->text);
@@ -387,6 +388,13 @@ static struct account_body body_of(const struct event *event)
     return body;
 }
 
+bool account_body_brings_guest(const struct account_body *body, enum event_kind kind,
+                               uint32_t format)
+{
+    /* A link counts even without its body, which an export lacks. */
+    return format >= FORMAT_NEWCOMERS && (kind == EVENT_GUEST_INVITED || body->role == ROLE_GUEST);
+}
+
 void account_subjects(struct id_list *ids, const struct event *event)
 {
     if (!is_account_kind(event->kind)) {
@@ -398,6 +406,11 @@ void account_subjects(struct id_list *ids, const struct event *event)
     id_list_put(ids, &event->account);
     if (general_kind(event->kind) == EVENT_ACCOUNT_CREATED && body.number != 0)
         id_list_put(ids, &body.inviter);
+    if (account_body_brings_guest(&body, event->kind, event->version)) {
+        struct sender_id operator_id;
+        sender_id_of_api(&operator_id, slice_of(OPERATOR_NAME));
+        id_list_put(ids, &operator_id);
+    }
 }
 
 /* An administrator can give a bot a new token, and must not get into private rooms that way. */
@@ -422,12 +435,22 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     struct account *after = (void *)bytes->bytes;
     struct membership *memberships = after->memberships;
     *after = *before;
-    keep_credentials(after, before, event, &body);
+    bool records_guest = before->role == ROLE_OPERATOR &&
+                         account_body_brings_guest(&body, event->kind, event->version);
+    if (records_guest) after->guest_number = event->number;
+    /* Somebody else's new role or link must end none of the operator's invitations. */
+    if (records_guest && !is_subject && !sender_id_equal(id, &body.inviter))
+        memcpy(after->credentials, before->credentials,
+               before->credentials_count * sizeof *before->credentials);
+    else
+        keep_credentials(after, before, event, &body);
     if (count > 0) memcpy(memberships, before->memberships, count * sizeof *memberships);
     if (event->kind == EVENT_TIME_SET_BACK) set_times_back(after, event);
     if (kind_has(event->kind, KIND_MEMBERSHIP))
         after->memberships_count = memberships_apply(memberships, count, id, event);
     if (is_subject) change(after, event, &body, erasures);
+    if (event->kind == EVENT_MEMBERS_ADDED || general_kind(event->kind) == EVENT_ROLE_SET)
+        after->waiting_number = 0;
     if (ends_memberships(after, event->kind)) after->memberships_count = 0;
     /* Erasing a person and adding a bot again keep it. */
     if (after->slack_id[0] == '\0') memcpy(after->slack_id, before->slack_id, SLACK_ID_MAX);

@@ -195,6 +195,10 @@ struct account {
     char language[LANGUAGE_TAG_MAX + 1];         /* the person's choice; empty = automatic */
     char browser_language[LANGUAGE_TAG_MAX + 1]; /* for pushes without a choice; may be empty */
 
+    /* Of the guest_created of an uninvited guest, until they get a role or a room; else 0. */
+    uint64_t waiting_number;
+    uint64_t guest_number; /* only the operator: of the last event that brought a guest, or 0 */
+
     /* Add new members above this line. Each must be named by a declaration in kinds.c. */
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;
@@ -239,6 +243,12 @@ static inline bool account_is_unclaimed(const struct account *account)
 {
     return account_is_person(account) && account_is_unfinished(account) &&
            account->login_number != 0 && account->invitation == 0 && !account->is_admitted;
+}
+
+/* Is it an uninvited guest about whom nobody has decided yet? */
+static inline bool account_is_waiting(const struct account *account)
+{
+    return account != NULL && account->is_active && account->waiting_number != 0;
 }
 
 static inline bool account_has_password(const struct account *account)
@@ -293,6 +303,9 @@ struct account_body { /* which members are set depends on the kind */
 /* Returns false if the body is invalid. The rules never change. */
 bool account_body_read(struct account_body *body, enum event_kind kind, struct slice text);
 void account_body_add(struct buf *out, enum event_kind kind, const struct account_body *body);
+/* Does it make a person a guest, or make a guest's link? False before FORMAT_NEWCOMERS. */
+bool account_body_brings_guest(const struct account_body *body, enum event_kind kind,
+                               uint32_t format);
 
 /* ---- events ---- */
 
@@ -302,7 +315,8 @@ struct account_erasures {
     bool needs_wipe; /* the old bytes must also be overwritten on disk */
 };
 
-/* Lists the accounts that an event changes: its subject and perhaps an inviter, or members. */
+/* Lists the accounts that an event changes: its subject and perhaps an inviter, or members. One
+ * that brings a guest also changes the operator. */
 void account_subjects(struct id_list *ids, const struct event *event);
 /* Returns the account `id` after the event, or NULL if there is still none. `before` may be NULL.
  * Adds to `erasures`. */

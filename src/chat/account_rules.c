@@ -26,6 +26,11 @@ bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *
            (account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR);
 }
 
+bool accounts_expect_guests(const struct accounts *accounts)
+{
+    return accounts_enabled(accounts) && accounts_operator(accounts)->guest_number != 0;
+}
+
 enum sign_in_rule accounts_rule(const struct accounts *accounts)
 {
     return accounts_enabled(accounts) ? accounts_operator(accounts)->rule : RULE_ANY;
@@ -99,9 +104,10 @@ static enum chat_rejection judge_new_person(const struct judging *judging)
     if (!accounts_enabled(judging->accounts)) return CHAT_ACCOUNTS_OFF;
     if (judging->account != NULL) return CHAT_ACCOUNT_EXISTS;
     if (accounts_count(judging->accounts) >= ACCOUNTS_MAX) return CHAT_ACCOUNTS_FULL;
-    /* Without an invitation, the node vouches for a member whom a provider or a proxy has named. */
+    /* Without an invitation, the node vouches for a person whom a provider or a proxy has named. */
+    bool may_wait = body->role == ROLE_GUEST && judging->command->format >= FORMAT_NEWCOMERS;
     if (body->number == 0)
-        return unless(!judging->is_own || body->role == ROLE_MEMBER, CHAT_FORBIDDEN);
+        return unless(!judging->is_own || body->role == ROLE_MEMBER || may_wait, CHAT_FORBIDDEN);
     const struct credential *invitation =
         find_live(judging, accounts_find(judging->accounts, &body->inviter), CREDENTIAL_INVITATION);
     if (invitation == NULL || invitation->role != body->role) return CHAT_LINK_INVALID;

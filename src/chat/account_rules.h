@@ -21,6 +21,8 @@ enum chat_rejection accounts_judge_name(const struct accounts *accounts, const s
 bool accounts_is_admin(const struct accounts *accounts, const struct sender_id *id);
 /* Is it the only administrator who can sign in? */
 bool accounts_is_last_admin(const struct accounts *accounts, const struct account *account);
+/* Has the chat got a guest or a guest's link since FORMAT_NEWCOMERS? Nothing takes that back. */
+bool accounts_expect_guests(const struct accounts *accounts);
 enum sign_in_rule accounts_rule(const struct accounts *accounts);
 /* Returns CHAT_NEEDS_FACTOR or CHAT_NEEDS_PROVIDER if the account falls short of this rule, which
  * need not be in force yet. A provider or a proxy meets every rule. */

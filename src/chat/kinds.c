@@ -340,10 +340,11 @@ static const struct body new_bot_body = {
            {LINE(text, BOT_NAME_MAX)}),
     .other = &invited_body};
 
-/* The twins for guests. */
-static const struct body guest_body = {FIELDS({GUEST(role)})};
+/* The twins for guests. All three set guest_number, which is stored once. */
+static const struct body guest_body = {FIELDS({GUEST(role)}), NEWEST(guest_number)};
 static const struct body new_guest_body = {
-    FIELDS({GUEST(role)}, {HEX(inviter.bytes)}, {EVENT(number), .least = 1}), .other = &guest_body};
+    FIELDS({GUEST(role)}, {HEX(inviter.bytes)}, {EVENT(number), .least = 1}),
+    NEWEST(waiting_number), .other = &guest_body};
 static const struct body guest_invitation_body = {
     FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)}, {TIME(credential.ends_ms)},
            {NUMBER(credential.uses_left, INVITATION_USES_MAX), .least = 1},

@@ -46,6 +46,8 @@ static void add_active(struct buf *out, struct table_item item)
     const struct json *active = json_get(item.row, "active");
     if (json_to_bool(active, false) && json_get(item.row, "refused") != NULL)
         buf_add(out, slice_of("refused"));
+    else if (json_flag(item.row, "waiting"))
+        buf_add(out, slice_of("waiting"));
     else
         table_add_value(out, active);
 }
@@ -177,6 +179,27 @@ static int list(const struct args *args, struct admin *admin, const struct accou
 
 /* ---- changes ---- */
 
+static void warn_of_newcomers(const struct cli *cli, const struct json *result)
+{
+    if (json_flag(result, "stops_newcomers")) {
+        fputs("Until a guest's link is used or revoked, new colleagues need an invitation too.\n"
+              "Before you revoke it, block the guest at your proxy or provider.\n"
+              "Otherwise they can join as a member.\n",
+              cli->err);
+    }
+    if (json_flag(result, "newcomers_wait")) {
+        fputs("From now on, if a proxy or provider admits everybody, uninvited newcomers wait as\n"
+              "guests. To let one in: livetea accounts role LOGIN member\n"
+              "The setting accounts.newcomers changes this.\n",
+              cli->err);
+    }
+    if (json_flag(result, "guest_may_return")) {
+        fputs("A guest's account or link is gone, so that guest may now join as a member.\n"
+              "Block them at your proxy or provider, or set accounts.newcomers to guest.\n",
+              cli->err);
+    }
+}
+
 /* A link is alone on standard output, so that a script can take it. */
 static int change(const struct args *args, struct admin *admin, const struct account_verb *verb,
                   struct slice body)
@@ -201,12 +224,7 @@ static int change(const struct args *args, struct admin *admin, const struct acc
     table_add_value(&text, json_get(result.json, "room_count"));
     if (json_get(result.json, "room_count") != NULL)
         fprintf(cli->out, "Rooms that they can still read: %.*s\n", (int)text.len, text.at);
-    if (json_get(result.json, "stops_newcomers") != NULL) {
-        fputs("Until a guest's link is used or revoked, new colleagues need an invitation too.\n"
-              "Before you revoke it, block the guest at your proxy or provider.\n"
-              "Otherwise they can join as a member.\n",
-              cli->err);
-    }
+    warn_of_newcomers(cli, result.json);
     const struct json *bots = json_get(result.json, "bots");
     for (size_t i = 0; i < json_count(bots); i++) {
         buf_reset(&text);

@@ -144,6 +144,7 @@ struct config {
         char oidc_scopes[URL_MAX + 1];        /* separated by blanks */
         char oidc_allow[CONFIG_LIST_MAX + 1]; /* separated by blanks */
         bool oidc_match_email;                /* a verified address claims an imported account */
+        char newcomers[CONFIG_TITLE_MAX + 1]; /* a role, or empty: actions/newcomers.h */
     } accounts;
     struct {                /* the site that `livetea setup` writes */
         bool machine_names; /* it also serves each node as NODE.NAME */

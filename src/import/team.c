@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/repair.h"
 #include "base/text.h"
+#include "chat/account_rules.h"
 #include "chat/all_accounts.h"
 #include "chat/room_rules.h"
 #include "import/import.h"
@@ -407,10 +408,16 @@ void team_end(struct import *import)
         add_members(import, room);
         remove_members(import, room);
     }
+    bool expected_guests = accounts_expect_guests(import->chat->accounts);
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
         if (import->people[i]->is_known) set_contact(import, import->people[i]);
         if (import->people[i]->role != ROLE_BOT) limit_access(import, import->people[i]);
     }
+    if (!expected_guests && accounts_expect_guests(import->chat->accounts))
+        buf_add(
+            &import->warnings,
+            slice_of("The chat gets guests. So if a proxy or provider admits everybody, uninvited\n"
+                     "newcomers wait as guests, unless you set accounts.newcomers to member.\n"));
     /* Archived rooms come first, because then they leave their members space for the others. */
     finish_rooms(import, false, true);
     finish_rooms(import, true, true);

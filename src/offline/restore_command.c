@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "chat/account_rules.h"
 #include "cli/history.h"
 #include "offline/backup_reader.h"
 #include "offline/data_commands.h"
@@ -26,7 +27,7 @@ struct restore {
     struct backup_reader backup;
     struct fresh_dir *dir;
     struct data_files files;
-    bool has_accounts;
+    bool has_accounts, expects_guests;
     struct progress progress;
     struct errmsg errmsg;
 };
@@ -91,6 +92,7 @@ static int fill(struct restore *restore, const struct data_options *options, con
     rv = backup_read(&restore->backup, &restore->progress);
     progress_end(&restore->progress);
     restore->has_accounts = accounts_enabled(fresh_dir_chat(restore->dir)->accounts);
+    restore->expects_guests = accounts_expect_guests(fresh_dir_chat(restore->dir)->accounts);
     return data_files_finish(&restore->files, restore->dir, rv, &restore->errmsg);
 }
 
@@ -140,6 +142,14 @@ static void warn_of_members(const struct cli *cli, const char *data_dir)
     mem_free(config);
 }
 
+static void warn_of_guests(const struct cli *cli)
+{
+    cli_report(cli, "restore", 0,
+               "guests who were invited after the backup have no account.\n"
+               "A proxy's login or `oidc_allow everybody` can make them members. To prevent that,\n"
+               "run `livetea config set accounts.newcomers guest` before you let people in.");
+}
+
 static int run_restore(const struct args *args)
 {
     const struct cli *cli = args->cli;
@@ -162,6 +172,7 @@ static int run_restore(const struct args *args)
     tell(&restore, &options, node);
     warn_of_deletions(cli);
     warn_of_members(cli, options.data_dir);
+    if (restore.has_accounts && !restore.expects_guests) warn_of_guests(cli);
     return cli_finish(cli, CLI_DONE);
 }
 

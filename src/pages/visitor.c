@@ -141,6 +141,7 @@ static void fill_welcome(struct visitor_view *view, const struct live *live,
 {
     const struct accounts *accounts = page_accounts(live->host);
     view->awaits_room = person_awaits_room(reader);
+    view->is_waiting = account_is_waiting(reader);
     view->team = accounts_team(accounts, "");
     const struct room_card *card = page_card(live, route_room(live->route));
     if (card == NULL || !card->state.is_default) return;

@@ -39,6 +39,7 @@ struct visitor_view {
     bool is_account, is_admin, may_create;
     const char *browse; /* the label of links to the list of rooms */
     bool awaits_room;   /* see person_awaits_room */
+    bool is_waiting;    /* see account_is_waiting */
     bool is_visitor;    /* has a name, but no account */
     struct slice node;  /* that serves the page */
     struct slice team;  /* its name; empty if it has none */

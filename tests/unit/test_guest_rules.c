@@ -1,5 +1,6 @@
 /* The rules that keep guests in, as the leader and chat_apply check them. */
 #include "account_fixture.h"
+#include "chat/account_rules.h"
 #include "chat/room_rules.h"
 
 #define EXPECT(rejection, by, kind, subject, body) \
@@ -176,6 +177,46 @@ static void a_demoted_creator_leaves_the_room_to_members_or_a_successor(void **s
     must_act_in(fixture, PRIVATE_KEY, LISA, EVENT_MEMBER_REMOVED, ONLY(OLA));
 }
 
+static void each_way_to_a_guest_is_recorded_and_keeps_the_operators_links(void **state)
+{
+    struct fixture *fixture = begin(state);
+    uint64_t link = must_act(fixture, OPERATOR, EVENT_GUEST_INVITED, OPERATOR,
+                             invitation_body(fixture, LATER_MS, 2, "guest"));
+    must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, PER, "guest");
+    team_format = FORMAT_NEWCOMERS;
+    must_act(fixture, KARI, EVENT_ROLE_SET, PER, "member");
+    assert_false(accounts_expect_guests(fixture->chat.accounts));
+
+    uint64_t number = must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, PER, "guest");
+    assert_int_equal(accounts_operator(fixture->chat.accounts)->guest_number, number);
+    number = must_act(fixture, KARI, EVENT_GUEST_INVITED, KARI,
+                      invitation_body(fixture, LATER_MS, 1, "guest"));
+    assert_int_equal(accounts_operator(fixture->chat.accounts)->guest_number, number);
+    number = must_act(fixture, NEWCOMER, EVENT_GUEST_CREATED, NEWCOMER,
+                      joining_body("guest", OPERATOR, link));
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, NEWCOMER, "");
+    const struct account *of_operator = accounts_operator(fixture->chat.accounts);
+    assert_int_equal(of_operator->guest_number, number);
+    assert_int_equal(account_credential(of_operator, link)->uses_left, 1);
+}
+
+static void an_uninvited_guest_waits_until_they_get_a_room_or_a_role(void **state)
+{
+    struct fixture *fixture = begin(state);
+    team_format = FORMAT_NEWCOMERS;
+    for (unsigned person = NEWCOMER; person <= NEWCOMER + 1; person++) {
+        must_act(fixture, person, EVENT_GUEST_CREATED, person, "guest");
+        assert_true(account_is_waiting(account_of_person(&fixture->chat, person)));
+    }
+    must_act_in(fixture, "project", OLA, EVENT_MEMBERS_ADDED, ONLY(NEWCOMER));
+    must_act_in(fixture, "project", OLA, EVENT_MEMBER_REMOVED, ONLY(NEWCOMER));
+    must_act(fixture, KARI, EVENT_ROLE_SET, NEWCOMER + 1, "member");
+    must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, NEWCOMER + 1, "guest");
+    must_act(fixture, KARI, EVENT_GUEST_CREATED, NEWCOMER + 2, "guest");
+    for (unsigned person = NEWCOMER; person <= NEWCOMER + 2; person++)
+        assert_false(account_is_waiting(account_of_person(&fixture->chat, person)));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -185,6 +226,8 @@ int main(void)
         STORE_TEST(only_an_administrator_promotes_a_guest),
         STORE_TEST(no_bot_operator_or_last_administrator_becomes_a_guest),
         STORE_TEST(a_demotion_ends_invitations),
+        STORE_TEST(each_way_to_a_guest_is_recorded_and_keeps_the_operators_links),
+        STORE_TEST(an_uninvited_guest_waits_until_they_get_a_room_or_a_role),
         STORE_TEST(other_rooms_are_missing_for_a_guest),
         STORE_TEST(a_guest_writes_and_leaves_and_only_a_manager_adds_one),
         STORE_TEST(a_guest_opens_conversations_only_with_people_in_their_rooms),

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "actions/newcomers.h"
 #include "api/access.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -135,11 +136,8 @@ struct list list_invitations(const struct request_context *ctx)
 
 bool list_stops_newcomers(const struct request_context *ctx, const struct credential *invitation)
 {
-    const struct config *config = ctx->thread->config;
-    bool allows_everybody = config->accounts.oidc_issuer[0] != '\0' &&
-                            slice_is(slice_from(config->accounts.oidc_allow), "everybody");
     return invitation->role == ROLE_GUEST &&
-           (allows_everybody || config->http.user_header[0] != '\0');
+           newcomers_become_members(ctx->thread->config, ctx->accounts);
 }
 
 enum sign_in_way list_way(const struct account *account)

@@ -122,6 +122,8 @@ void reply_account(struct request_context *ctx, const struct task *task)
         add_contact(body, account);
     if (task->action == &action_invite && list_stops_newcomers(ctx, &task->credential))
         json_add_bool(body, "stops_newcomers", true);
+    if (task->makes_newcomers_wait) json_add_bool(body, "newcomers_wait", true);
+    if (task->forgets_guest) json_add_bool(body, "guest_may_return", true);
     if (task->action == &action_change_me) add_language(body, account);
     bool is_demoted =
         task->action == &action_set_role && !slice_is(task_field(task, "role"), "admin");
@@ -183,6 +185,7 @@ void handle_people(struct request_context *ctx, const struct http_request *reque
         add_person(body, list.items[place].account);
         if (audit_is_refused(&ctx->thread->projections, list.items[place].account))
             json_add_bool(body, "refused", true);
+        if (account_is_waiting(list.items[place].account)) json_add_bool(body, "waiting", true);
         buf_add_char(body, '}');
     }
     list_add_next(body, &list, place);

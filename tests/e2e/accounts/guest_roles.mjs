@@ -44,6 +44,7 @@ describe('the role of a guest', { skip }, () => {
     await team.configure({
       allow: 'group:chat',
       env: {
+        LIVETEA_ACCOUNTS_NEWCOMERS: 'member', // newcomers.mjs tests the default
         LIVETEA_HTTP_BEHIND_PROXY: 'true',
         LIVETEA_HTTP_PUBLIC_URL: team.url,
         LIVETEA_HTTP_USER_HEADER: 'X-Remote-User',

@@ -40,9 +40,10 @@ async function roomsOf(site, login) {
 test('guests get their rooms, and a repeated import activates nobody', async t => {
   const site = await Site.open(t);
   const people = { gina: guest, off: guest, gone: { ...guest, deleted: true }, ola: {} };
-  site.import([
+  const first = site.import([
     site.zip(exportOf(people, { acme: ['gina', 'ola'], old: ['gina', 'ola'], inner: [] })),
   ]);
+  assert.match(first.stderr, /newcomers wait as guests/);
   await site.start();
   const access = {
     kari: 'admin yes',
@@ -66,6 +67,7 @@ test('guests get their rooms, and a repeated import activates nobody', async t =
   );
   const { stderr } = site.import([site.zip(later), ...(await site.backUp())]);
   assert.match(stderr, /gina .* stays out of #inner: it has messages that are not from Slack/);
+  assert.doesNotMatch(stderr, /newcomers/);
   await site.start();
   assert.deepEqual(await accessIn(site), {
     ...access,
