@@ -16,8 +16,11 @@ export class Directory {
   /** @type {Map<string, number | undefined>} of the groups that the server has suggested, by name */
   static groupSizes = new Map();
 
-  /** @param {(event: string, payload: object) => Promise<any>} request */
-  constructor(request) {
+  /** @param {(event: string, payload: object) => Promise<any>} request
+   * @param {boolean} [isForMentions]  a room with guests then gets no other guests */
+  constructor(request, isForMentions = false) {
+    this.isForMentions = isForMentions;
+    this.foundAt = ""; // the page's path when it asked for `found`
     this.request = request;
     /** @type {{rooms?: Entry[], people?: Entry[], groups?: Entry[]}} the server's last answer */
     this.found = {};
@@ -52,7 +55,9 @@ export class Directory {
   /** An open cluster has no list of people, so there they are those who are here or wrote lately.
    * @returns {Entry[]} */
   get people() {
-    if (People.haveAccounts) return this.found.people ?? [];
+    const isStale = this.isForMentions && this.foundAt !== location.pathname;
+    const { people = [] } = this.found;
+    if (People.haveAccounts) return people.filter(one => !(isStale && one.guest));
     const here = [...document.querySelectorAll(".people .name")].map(who => who.textContent);
     const names = document.querySelectorAll(".people .name, .m .who:not(#outgoing *)");
     return [...names].reverse().map(who => {
@@ -65,8 +70,11 @@ export class Directory {
 
   /** Asks the server for more. @param {string} text */
   async find(text) {
-    const asked = ++this.asked, found = await this.request("find", { text });
+    const asked = ++this.asked, path = location.pathname;
+    const found = await this.request("find", { text, mention: this.isForMentions });
     for (const { name, members } of found.groups ?? []) Directory.groupSizes.set(name.toLowerCase(), members);
-    if (asked === this.asked) this.found = found;
+    if (asked !== this.asked) return;
+    this.found = found;
+    this.foundAt = path;
   }
 }

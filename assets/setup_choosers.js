@@ -18,8 +18,8 @@ const request = (event, payload) => new Promise(resolve => {
 });
 /** @param {string} href */
 const go = href => links.open(href);
-const directory = new Directory(request), { options } = new Completion(directory);
-const finder = new Finder({ directory, go, early });
+const { options } = new Completion(new Directory(request, true));
+const finder = new Finder({ directory: new Directory(request), go, early });
 new Shortcuts({ go, finder });
 actions.onForward = (line, link) => whenLoaded("forward",
   (/** @type {typeof import("./rare_forward.js")} */ { Forward }) => new Forward(line, link, { finder, box }));

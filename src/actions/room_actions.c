@@ -1,7 +1,9 @@
 /* The actions on rooms and direct conversations. room_rules.c decides who may do what. */
 #include "actions/actions.h"
+#include "actions/ask_first.h"
 #include "base/text.h"
 #include "chat/markup/name_hash.h"
+#include "chat/parting.h"
 #include "chat/room_rules.h"
 #include "config/config.h"
 
@@ -260,6 +262,7 @@ static void plan_create(struct task *task)
     if (!check_place(task, &task->actor.id, NULL, false) ||
         !check_places(task, &people, NULL, false))
         return;
+    ask_first(task, NULL, &people);
     crypto_random(&id, sizeof id);
     task->on_half_done = report_lone_room;
     task->room = is_private ? private_key(task, &id) : name;
@@ -300,6 +303,9 @@ static bool check_introductions(struct task *task, const struct id_list *people)
                                     "member to start this conversation."));
         }
     }
+    if (parting_applies(accounts, people->ids, people->count))
+        return task_fail(task, 403, "forbidden", "members",
+                         N_("Guests can talk without a member only while they share a room."));
     return true;
 }
 
@@ -310,9 +316,11 @@ static void plan_direct(struct task *task)
     if (!take_people(task, &people) || !check_direct(task, &people)) return;
     room_id_of_people(&id, task->tables.accounts, &people);
     task->room = private_key(task, &id);
-    if (catalog_find_id(task->tables.catalog, &id) == NULL && check_introductions(task, &people) &&
-        check_places(task, &people, &id, true))
-        add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
+    if (catalog_find_for(task->tables.catalog, task_reader(task), task->room) != NULL ||
+        !check_introductions(task, &people) || !check_places(task, &people, &id, true))
+        return;
+    ask_first(task, NULL, &people);
+    add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
 }
 
 /* ---- an existing room ---- */
@@ -378,6 +386,7 @@ static void plan_add_members(struct task *task)
     if (card == NULL || !take_people(task, &people) ||
         !check_places(task, &people, &card->id, false))
         return;
+    ask_first(task, card, &people);
     if (people.count > 0)
         add_members(task, &people);
     else
@@ -447,23 +456,26 @@ static const struct field change_fields[] = {
 
 const struct action action_create_room = {
     .access = ACTION_PERSON,
-    .fields = FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG},
-                     {"members", .type = FIELD_LIST}, {"people", .is_form_only = true}),
+    .fields =
+        FIELDS({.name = "name"}, {"private", .type = FIELD_FLAG}, {"members", .type = FIELD_LIST},
+               {"people", .is_form_only = true}, {AGREED_FIELD}),
     .manages_rooms = true,
     .plan = plan_create};
 const struct action action_open_direct = {
     .access = ACTION_PERSON_OR_BOT,
-    .fields = FIELDS({"with", .type = FIELD_LIST}, {"people", .is_form_only = true}),
+    .fields =
+        FIELDS({"with", .type = FIELD_LIST}, {"people", .is_form_only = true}, {AGREED_FIELD}),
     .target = "members",
     .manages_rooms = true,
     .plan = plan_direct};
 const struct action action_change_room = {
     .access = ACTION_PERSON, .fields = change_fields, .manages_rooms = true, .plan = plan_change};
-const struct action action_add_members = {.access = ACTION_PERSON,
-                                          .fields = FIELDS({"people", .is_form_only = true}),
-                                          .target = "members",
-                                          .manages_rooms = true,
-                                          .plan = plan_add_members};
+const struct action action_add_members = {
+    .access = ACTION_PERSON,
+    .fields = FIELDS({"people", .is_form_only = true}, {AGREED_FIELD}),
+    .target = "members",
+    .manages_rooms = true,
+    .plan = plan_add_members};
 const struct action action_remove_member = {
     .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};
 const struct action action_add_successor = {.access = ACTION_ADMIN,

@@ -56,6 +56,7 @@ struct deed { /* what a live page asks for; all is copied */
     const struct params *params; /* the fields, or NULL */
     uint64_t session;            /* its number, for an action about the session; else 0 */
     uint8_t language;            /* of the page; its host sets it */
+    bool is_from_page;           /* the page's host sets it */
 };
 
 struct task_tables { /* valid during `plan` and its callbacks */
@@ -105,7 +106,7 @@ struct task {
     struct sender_id visitor;    /* the browser's own id */
     struct principal browser;    /* who the browser is without an account */
     struct outsider outsider;
-    bool is_from_page; /* a person has posted a form; false for the API */
+    bool is_from_page; /* a person uses a form or a live page; false for the API */
 
     /* ---- the result ---- */
     struct outcome outcome;       /* its number is that of the last command; 0 = there was none */
@@ -114,7 +115,7 @@ struct task {
     struct buf token;             /* its token */
     uint64_t proof;               /* number of the password, identity or link that was checked */
     struct tally tally;           /* of a deletion */
-    struct slice summary;         /* of a deletion or a rule: what it does, in sentences */
+    struct slice summary;         /* of a task that asks first: what it does, in sentences */
     struct event first;           /* of the thread that it is about; only the head, and its room */
     bool is_unconfirmed;          /* the task only has its summary, and sent nothing */
     bool makes_newcomers_wait;    /* it changes the default of accounts.newcomers to `guest` */

@@ -390,7 +390,9 @@ bool reader_sees_person(const struct account *reader, const struct account *pers
     bool has_fewer = reader->memberships_count < person->memberships_count;
     const struct account *few = has_fewer ? reader : person, *many = has_fewer ? person : reader;
     for (size_t i = 0; i < few->memberships_count; i++)
-        if (account_membership(many, &few->memberships[i].room) != NULL) return true;
+        if (!few->memberships[i].is_parted &&
+            account_membership(many, &few->memberships[i].room) != NULL)
+            return true;
     return false;
 }
 

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "chat/all_accounts.h"
 #include "chat/all_rooms.h"
+#include "chat/parting.h"
 
 struct judging {
     const struct chat *chat;
@@ -124,6 +125,12 @@ void room_id_of_people(struct room_id *id, const struct accounts *accounts,
     room_id_of_direct(id, mixed.ids, mixed.count);
 }
 
+/* Older nodes accept such commands, so there only the node that takes one refuses it. */
+static bool ignores_parting(const struct judging *judging)
+{
+    return judging->command->format < FORMAT_PARTED_GUESTS;
+}
+
 /* ---- limits ---- */
 
 static bool room_fits_cluster(const struct chat *chat, uint32_t format, bool is_direct)
@@ -162,7 +169,9 @@ static enum chat_rejection judge_joiner(const struct judging *judging,
 {
     if (account == NULL || !account->is_active || account->role == ROLE_OPERATOR)
         return CHAT_NO_ACCOUNT;
-    if (!reader_sees_person(judging->sender, account)) return CHAT_NO_ACCOUNT;
+    if (!reader_sees_person(judging->sender, account) &&
+        !(ignores_parting(judging) && parting_separates(judging->sender, account)))
+        return CHAT_NO_ACCOUNT;
     /* A bot without a token would lose the conversation when it gets one. */
     if (is_direct && account_is_bot(account) &&
         (judging->command->format < FORMAT_BOT_TALK || account->credentials_count == 0))
@@ -278,8 +287,10 @@ static enum chat_rejection judge_guest(const struct judging *judging)
     enum event_kind kind = command->kind;
     if (kind == EVENT_ROOM_CREATED)
         return unless(command_opens_direct(command), CHAT_NOT_FOR_GUESTS);
-    if (judging->card == NULL || !reader_sees_room(judging->sender, judging->card->key))
-        return CHAT_NO_ROOM;
+    if (judging->card == NULL) return CHAT_NO_ROOM;
+    const struct membership *own = account_membership(judging->sender, &judging->card->id);
+    bool is_excused = own != NULL && own->is_parted && ignores_parting(judging);
+    if (!is_excused && !reader_sees_room(judging->sender, judging->card->key)) return CHAT_NO_ROOM;
     return unless(event_kinds[kind].subject != SUBJECT_ROOM && kind != EVENT_MEMBERS_ADDED,
                   CHAT_NOT_FOR_GUESTS);
 }

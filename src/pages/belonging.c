@@ -93,7 +93,7 @@ struct misses {
     struct id_list outsiders;
     struct buf *names; /* that reach nobody */
     size_t names_count;
-    bool has_person, has_everybody, has_barred, has_outsider, has_guest,
+    bool has_person, has_everybody, has_barred, has_outsider, has_guest, has_other_guest,
         has_writer; /* among those names */
 };
 
@@ -124,6 +124,12 @@ static void take_part(void *owner, const struct part *part)
     const struct account *person =
         is_unreached ? find_guest(misses, part_name(part)) : part->person;
     bool is_outside = person != NULL && !reader_sees_room(person, misses->room->key);
+    if (is_outside && misses->may_add && account_is_guest(person) &&
+        directory_is_for_guests(misses->accounts, &misses->room->id)) {
+        add_name(misses, part->text);
+        misses->has_other_guest = true;
+        return;
+    }
     bool may_add =
         misses->may_add && (!account_is_guest(person) ||
                             room_is_managed_by(misses->accounts, misses->room, misses->writer));
@@ -194,6 +200,10 @@ static char *explain(const struct misses *misses, bool is_in_thread)
         buf_printf(&hint, " %s", tr(language, "That bot only writes, and cannot read."));
     if (misses->has_guest)
         buf_printf(&hint, " %s", tr(language, "Only a manager of this room can add a guest."));
+    if (misses->has_other_guest)
+        buf_printf(&hint, " %s",
+                   tr(language, "That guest is not in this room. The guests here can read the name "
+                                "that you typed."));
     if (misses->has_outsider)
         buf_printf(&hint, " %s", tr(language, "Only the people in this conversation can read it."));
     if (misses->has_everybody)

@@ -231,6 +231,14 @@ void directory_add_direct(struct buf *key, const struct accounts *accounts,
     room_key_add_private(key, &id);
 }
 
+bool directory_is_for_guests(const struct accounts *accounts, const struct room_id *room)
+{
+    const struct account *member;
+    for (size_t place = 0; (member = accounts_next(accounts, NULL, room, &place)) != NULL;)
+        if (account_is_guest(member)) return true;
+    return false;
+}
+
 static unsigned rank_person(struct ranking *ranking, const struct account *account,
                             const struct directory_query *query)
 {
@@ -240,6 +248,7 @@ static unsigned rank_person(struct ranking *ranking, const struct account *accou
     enum rank rank = by_login > by_name ? by_login : by_name;
     bool is_member = account_membership(account, &query->room) != NULL;
     if (rank == RANK_NONE || (is_member && query->wants_outsiders)) return 0;
+    if (query->hides_other_guests && account_is_guest(account) && !is_member) return 0;
     /* Among equal matches, people come before bots, and then members before others. */
     return 4 * (unsigned)rank + (account_is_person(account) ? 2u : 0u) + (is_member ? 1u : 0u);
 }

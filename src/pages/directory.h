@@ -14,6 +14,7 @@ struct directory_query {
     struct slice typed;           /* case and accents are ignored; empty matches all */
     struct room_id room;          /* its members come first */
     bool wants_outsiders;         /* its members are left out instead */
+    bool hides_other_guests;      /* leaves out the guests who are not its members */
     const struct live_host *host; /* for add_face */
     void (*add_face)(struct buf *html, const struct live_host *host, const struct account *person);
 };
@@ -39,6 +40,9 @@ void directory_add_open_rooms(struct buf *out, const struct page_host *host, str
 /* Adds "people":[{"login","name","path","face"}], best first. Bots also have "bot":true. The path
  * is that of the reader's direct conversation with them, which may not exist yet. */
 void directory_add_people(struct buf *out, const struct directory_query *query);
+
+/* Is a guest in this room or conversation? A deactivated one counts too. */
+bool directory_is_for_guests(const struct accounts *accounts, const struct room_id *room);
 
 /* Would directory_add_people find anybody? */
 bool directory_has_person(const struct accounts *accounts, const struct account *reader,

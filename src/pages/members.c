@@ -25,7 +25,8 @@ void members_remove(struct live_event *event)
 void members_close(struct members *members)
 {
     mem_free(members->error);
-    members->error = NULL;
+    mem_free(members->question);
+    members->error = members->question = NULL;
 }
 
 bool members_done(struct members *members, const struct live *live, const struct page_info *info)
@@ -38,7 +39,9 @@ bool members_done(struct members *members, const struct live *live, const struct
         info->outcome->status == 0 ? NULL : tr(live->locale.language, page_explain(info->outcome));
     members_close(members);
     if (error != NULL) members->error = mem_string(error, strlen(error));
-    members->added += is_adding && error == NULL;
+    if (info->question.len > 0)
+        members->question = mem_string(info->question.at, info->question.len);
+    members->added += is_adding && error == NULL && members->question == NULL;
     return true;
 }
 
@@ -115,11 +118,13 @@ void members_fill(struct members_view *view, const struct members *members, cons
     LOCAL_BUF(field, TEXT_MAX);
     buf_printf(&field, "adding-%u", members->added);
     buf_add(&field, card->path);
-    *view = (struct members_view){.is_open = true,
-                                  .may_add = !card_is_direct(card) && !card->state.is_archived &&
-                                             !account_is_guest(page_account(live)),
-                                  .error = posted ? posted->error : slice_from(members->error),
-                                  .typed = posted ? posted->people : slice_of(""),
-                                  .field = arena_move(arena, &field)};
+    *view =
+        (struct members_view){.is_open = true,
+                              .may_add = !card_is_direct(card) && !card->state.is_archived &&
+                                         !account_is_guest(page_account(live)),
+                              .error = posted ? posted->error : slice_from(members->error),
+                              .question = posted ? posted->question : slice_from(members->question),
+                              .typed = posted ? posted->people : slice_of(""),
+                              .field = arena_move(arena, &field)};
     fill_rows(view, card, live, arena);
 }

@@ -6,6 +6,7 @@
 
 struct members {
     char *error;    /* why the last change was rejected, or NULL */
+    char *question; /* that the last addition waits for (actions/ask_first.h), or NULL */
     unsigned added; /* counts the additions; each gives the form an empty field */
 };
 
@@ -20,7 +21,7 @@ struct member_row {
 struct members_view { /* the template's fields; the texts are in the arena */
     struct member_row *rows;
     size_t rows_count;
-    struct slice error, typed, field;
+    struct slice error, question, typed, field;
     bool is_open, may_add, has_more;
 };
 
@@ -29,7 +30,7 @@ void members_add(struct live_event *event);
 void members_remove(struct live_event *event);
 /* Takes the result of an action. Returns false unless the open panel shows it. */
 bool members_done(struct members *members, const struct live *live, const struct page_info *info);
-/* Forgets the error. */
+/* Forgets the error and the question. */
 void members_close(struct members *members);
 
 void members_fill(struct members_view *view, const struct members *members, const struct live *live,

@@ -158,6 +158,7 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
                                   .rooms = arena_take(&mine->arena, most * sizeof(struct my_room))};
     for (size_t i = 0; i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];
+        if (membership->is_parted) continue;
         gather(&gathering, catalog_find_id(catalog, &membership->room), membership);
     }
     for (size_t i = 0; i < summary->count; i++) {

@@ -10,16 +10,29 @@ static struct slice name_of(const struct accounts *accounts, const struct sender
     return account == NULL ? stand_in(STAND_IN_FORMER) : account_name(account);
 }
 
-static void add_note(struct buf *out, const struct accounts *accounts, const struct room_note *note,
+static bool is_departed_guest(const struct accounts *accounts, const struct room_id *room,
+                              const struct sender_id *id)
+{
+    const struct account *account = accounts_find(accounts, id);
+    return account_is_guest(account) && account_membership(account, room) == NULL;
+}
+
+static void add_note(struct buf *out, const struct notes *notes, const struct room_note *note,
                      uint8_t language)
 {
     LOCAL_BUF(named, LINE_HTML_MAX);
     LOCAL_BUF(people, LINE_HTML_MAX);
-    size_t i = 0;
-    for (; i < note->count && i < NOTE_NAMED_MAX; i++)
-        words_html(&named, "%s%s", WORD_TEXT(phrase_separator(i, note->count, language)),
-                   WORD_NAME(shown_name(name_of(accounts, &note->named[i]), language)));
-    phrase_add_people(&people, buf_slice(&named), note->count - i, language);
+    const struct accounts *accounts = notes->accounts;
+    struct slice names[NOTE_NAMED_MAX];
+    size_t count = 0, more = note->count > NOTE_NAMED_MAX ? note->count - NOTE_NAMED_MAX : 0;
+    for (size_t i = 0; i < note->count && i < NOTE_NAMED_MAX; i++)
+        if (!is_departed_guest(accounts, &notes->room, &note->named[i]))
+            names[count++] = name_of(accounts, &note->named[i]);
+    if (count == 0 || is_departed_guest(accounts, &notes->room, &note->by)) return;
+    for (size_t i = 0; i < count; i++)
+        words_html(&named, "%s%s", WORD_TEXT(phrase_separator(i, count + more, language)),
+                   WORD_NAME(shown_name(names[i], language)));
+    phrase_add_people(&people, buf_slice(&named), more, language);
     /* Translators: a note in a room. %1$s is a name, and %2$s names the new members. */
     const char *sentence = N_("%1$s added %2$s.");
     /* Translators: a note in a room. %1$s is a name, and %2$s names the former members. */
@@ -50,7 +63,7 @@ void notes_add_before(struct buf *out, const struct notes *notes, const struct e
         if (!is_just_before(&note, message)) continue;
         if ((when_day(note.at_ms, locale.zone) == when_day(message->at_ms, locale.zone)) ==
             of_its_day)
-            add_note(out, notes->accounts, &note, locale.language);
+            add_note(out, notes, &note, locale.language);
     }
 }
 
@@ -58,7 +71,7 @@ void notes_add_after(struct buf *out, const struct notes *notes, uint64_t number
 {
     struct room_note note;
     for (size_t i = 0; room_state_note(notes->state, i, &note); i++)
-        if (note.number > number) add_note(out, notes->accounts, &note, language);
+        if (note.number > number) add_note(out, notes, &note, language);
 }
 
 bool notes_are_renamed(const struct notes *notes, const struct accounts *before,
@@ -70,6 +83,9 @@ bool notes_are_renamed(const struct notes *notes, const struct accounts *before,
         for (size_t n = 0; n <= NOTE_NAMED_MAX; n++) {
             const struct sender_id *id = n < NOTE_NAMED_MAX ? &note.named[n] : &note.by;
             if (!slice_equal(name_of(before, id), name_of(notes->accounts, id))) return true;
+            if (is_departed_guest(before, &notes->room, id) !=
+                is_departed_guest(notes->accounts, &notes->room, id))
+                return true;
         }
     }
     return false;

@@ -74,6 +74,7 @@ struct page_info {                  /* valid until handle_info returns */
     const struct command *command;  /* SENT, SAID */
     const struct action *action;    /* DONE */
     struct slice room;              /* DONE: the key of the action's room */
+    struct slice question;          /* DONE: if set, nothing was done; see actions/ask_first.h */
     struct slice ticket;            /* TICKET */
     const uint64_t *numbers;        /* STORED: those that were awaited */
     const struct message *messages; /* HISTORY: newest first */

@@ -114,10 +114,11 @@ static void update_notes(struct room_shared *shared)
 {
     buf_reset(&shared->notes_text);
     if (!shared->has_later)
-        notes_add_after(&shared->notes_text,
-                        &(struct notes){&shared->state, bodies_accounts(shared->bodies)},
-                        shared->lines_count > 0 ? shared->lines[shared->lines_count - 1].number : 0,
-                        shared->locale.language);
+        notes_add_after(
+            &shared->notes_text,
+            &(struct notes){&shared->state, bodies_accounts(shared->bodies), shared->id},
+            shared->lines_count > 0 ? shared->lines[shared->lines_count - 1].number : 0,
+            shared->locale.language);
     shared->notes.text = buf_slice(&shared->notes_text);
 }
 
@@ -151,7 +152,7 @@ static void make_line(struct room_shared *shared, struct line *line, const struc
     struct event shown = *event;
     if (event->seq == shared->state.gone_seq + 1) shown.previous_at_ms = 0;
     if (shared->bodies != NULL) shared->bodies->overview = shared->sidebar.overview;
-    struct notes notes = {&shared->state, bodies_accounts(shared->bodies)};
+    struct notes notes = {&shared->state, bodies_accounts(shared->bodies), shared->id};
     line_make(line, &shown, (struct line_room){shared->bodies, &notes}, now_ms, shared->locale,
               &shared->scratch);
     buf_shrink(&shared->scratch, CHAT_TEXT_MAX);

@@ -22,6 +22,7 @@ struct rooms_model {
     size_t count;
     bool has_more;
     struct errmsg error; /* its text may be empty */
+    char *question;      /* see actions/ask_first.h; or NULL */
 };
 
 static bool may_read(const struct live *live, const struct room_card *card)
@@ -71,6 +72,13 @@ static void rooms_mount(struct live *live, void *page)
         choose_rooms(model, live);
 }
 
+static void rooms_unmount(struct live *live, void *page)
+{
+    struct rooms_model *model = page;
+    mem_free(model->question);
+    visitor_page_unmount(live, page);
+}
+
 static void create(struct live_event *event)
 {
     page_act(event, &(struct deed){&action_create_room, .params = event->params});
@@ -92,7 +100,12 @@ static void rooms_handle_info(struct live *live, void *page, int kind, const str
 {
     struct rooms_model *model = page;
     if (kind != PAGE_DONE) return;
-    if (info->outcome->status == 0)
+    mem_free(model->question);
+    model->question = NULL;
+    model->error.text[0] = '\0';
+    if (info->question.len > 0)
+        model->question = mem_string(info->question.at, info->question.len);
+    else if (info->outcome->status == 0)
         belonging_go_to(live, info->room);
     else
         errmsg_set(&model->error, "%s", page_explain(info->outcome));
@@ -111,6 +124,10 @@ struct rooms_row {
 struct rooms_page {
     struct visitor_view v;
     struct slice words, login, create, error;
+    struct slice path; /* where Cancel leads */
+    struct {
+        struct slice question;
+    } members;           /* of the new room, for ask_first.heex */
     struct posted typed; /* the fields of the form */
     const char *title, *note;
     bool is_list, offers_new, is_new_room, is_new_direct;
@@ -165,6 +182,7 @@ static void fill_form(struct rooms_page *view, const struct page_route *route, u
     if (route->posted == NULL) return;
     view->typed = *route->posted;
     view->error = route->posted->error;
+    view->members.question = route->posted->question;
 }
 
 static void fill(struct rooms_page *view, const struct rooms_model *model)
@@ -190,7 +208,9 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
 static void rooms_view_render(struct render *r, const void *page, const void *shared)
 {
     const struct rooms_model *model = page;
-    struct rooms_page view = {.error = slice_from(tr(r->language, model->error.text))};
+    struct rooms_page view = {.error = slice_from(tr(r->language, model->error.text)),
+                              .path = slice_of("/"),
+                              .members.question = slice_from(model->question)};
     visitor_fill(&view.v, &model->visitor, side_shared_of(model->visitor.live), slice_of(""));
     fill(&view, model);
     fill_form(&view, model->visitor.live->route, r->language);
@@ -209,7 +229,7 @@ static const struct view rooms_view = {
     .template = &rooms_template,
     .page_size = sizeof(struct rooms_model),
     .mount = rooms_mount,
-    .unmount = visitor_page_unmount,
+    .unmount = rooms_unmount,
     .events = events,
     .handle_info = rooms_handle_info,
     .render = rooms_view_render,

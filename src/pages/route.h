@@ -15,6 +15,7 @@ enum { ROUTE_WORDS_MAX = 256 };
 struct posted {         /* what the handler of HTTP forms (site/form_page.h) gives a page to show */
     struct slice html;  /* the forms of a page of settings */
     struct slice error; /* why a form was rejected */
+    struct slice question;     /* see actions/ask_first.h */
     struct slice name, people; /* the fields of that form */
     bool is_private;
 };

@@ -408,6 +408,9 @@ static void on_find(struct live_event *event)
                                     .add_face = person_add_face};
     query.wants_outsiders = json_flag(event->payload, "outsiders");
     if (event->live != NULL) query.room = room_id_of(route_room(event->live->route));
+    query.hides_other_guests =
+        json_flag(event->payload, "mention") &&
+        (event->live == NULL || directory_is_for_guests(query.accounts, &query.room));
     LOCAL_BUF(response, RESPONSE_MAX);
     buf_add_char(&response, '{');
     if (query.reader != NULL) {

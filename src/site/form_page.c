@@ -115,6 +115,7 @@ void form_page_respond_at(struct form_page *page, struct slice path)
 {
     respond_live(page, path,
                  &(struct posted){.error = page->view.error,
+                                  .question = page->view.question,
                                   .name = task_field(page->task, "name"),
                                   .people = task_field(page->task, "people"),
                                   .is_private = params_flag(&page->task->params, "private")});

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "chat/parting.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"
 
@@ -104,6 +105,7 @@ static int restore_accounts(struct event_store *store, struct chat *chat)
     int rv = code_of(mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn));
     if (rv != 0) return rv;
     rv = accounts_table_read(txn, &chat->accounts);
+    if (rv == 0) parting_mark_all(&chat->accounts);
     int committed = code_of(mdb_txn_commit(txn)); /* keeps the table's handle */
     return rv == 0 ? committed : rv;
 }

@@ -1,8 +1,33 @@
 /* The oracle's model of guests: what they see, and which events must never happen. */
 #include "oracle.h"
 
+static bool share_room(const struct oracle *oracle, const struct oracle_person *one,
+                       const struct oracle_person *other)
+{
+    for (size_t room = 0; room < oracle->rooms_count; room++)
+        if (!oracle->rooms[room].is_direct && one->in[room].since != 0 &&
+            other->in[room].since != 0)
+            return true;
+    return false;
+}
+
+/* Is it a conversation of guests alone, of whom two share no room? */
+static bool is_parted(const struct oracle *oracle, size_t room)
+{
+    bool has_strangers = false;
+    for (size_t i = 0; oracle->rooms[room].is_direct && i < oracle->people_count; i++) {
+        const struct oracle_person *one = &oracle->people[i];
+        if (one->in[room].since == 0) continue;
+        if (!one->is_guest) return false;
+        for (const struct oracle_person *other = oracle->people; other < one; other++)
+            has_strangers |= other->in[room].since != 0 && !share_room(oracle, one, other);
+    }
+    return has_strangers;
+}
+
 bool oracle_may_read(const struct oracle *oracle, const struct oracle_person *person, size_t room)
 {
+    if (is_parted(oracle, room)) return false;
     return person->in[room].since != 0 || (!oracle->rooms[room].is_private && !person->is_guest);
 }
 
@@ -10,8 +35,18 @@ bool oracle_may_see(const struct oracle *oracle, const struct oracle_person *per
                     const struct oracle_person *other)
 {
     for (size_t room = 0; room < oracle->rooms_count; room++)
-        if (person->in[room].since != 0 && other->in[room].since != 0) return true;
+        if (person->in[room].since != 0 && other->in[room].since != 0 && !is_parted(oracle, room))
+            return true;
     return !person->is_guest || person == other;
+}
+
+/* Before FORMAT_PARTED_GUESTS, a parted conversation counts too. */
+static bool may_address(const struct oracle *oracle, const struct oracle_person *person,
+                        const struct oracle_person *other, uint32_t format)
+{
+    for (size_t room = 0; format < FORMAT_PARTED_GUESTS && room < oracle->rooms_count; room++)
+        if (person->in[room].since != 0 && other->in[room].since != 0) return true;
+    return oracle_may_see(oracle, person, other);
 }
 
 /* Returns somebody without an account or rooms for an unknown id. */
@@ -56,11 +91,13 @@ const char *oracle_broken_rule(const struct oracle *oracle, const struct event *
     if (sender->is_guest && !is_open_to_guests(event)) return "a guest has managed a room";
     if (sender->is_guest && kind != EVENT_ROOM_CREATED && sender->in[room].since == 0)
         return "a guest has acted outside their rooms";
+    if (sender->is_guest && event->version >= FORMAT_PARTED_GUESTS && is_parted(oracle, room))
+        return "a guest has acted in a parted conversation";
     for (struct slice rest = event->body;
          slice_to_bytes(slice_first(rest, 2 * sizeof id), &id, sizeof id);
          rest = slice_skip(rest, 2 * sizeof id)) {
         const struct oracle_person *other = find(oracle, &id);
-        if (kind == EVENT_ROOM_CREATED && !oracle_may_see(oracle, sender, other))
+        if (kind == EVENT_ROOM_CREATED && !may_address(oracle, sender, other, event->version))
             return "a guest has opened a conversation with a stranger";
         if (kind == EVENT_MEMBER_REMOVED && sender->is_guest && other != sender)
             return "a guest has removed somebody";

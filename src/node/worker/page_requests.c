@@ -54,6 +54,7 @@ static void on_done(const struct task *task)
         if (outcome.status == 0) return;
     }
     struct page_info info = {.outcome = &outcome, .action = task->action, .room = task->room};
+    if (outcome.status == 0 && task->is_unconfirmed) info.question = task->summary;
     live_resume(wait, PAGE_DONE, &info);
 }
 
@@ -61,6 +62,7 @@ static void host_act(void *thread, struct live_wait *wait, const struct deed *de
 {
     struct deed of_page = *deed;
     of_page.language = wait->channel->language;
+    of_page.is_from_page = true;
     tasks_run(thread, &wait->channel->session->principal, &of_page, on_done, wait);
 }
 

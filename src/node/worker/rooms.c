@@ -833,7 +833,8 @@ void rooms_rename(struct rooms *rooms, const struct accounts *before)
 {
     for (struct room *room = rooms->rooms; room != NULL; room = room->hh.next) {
         struct room_state state = room_state_read(shared_slice_or_empty(room->state));
-        struct notes notes = {&state, rooms->thread->accounts};
+        struct notes notes = {&state, rooms->thread->accounts,
+                              room_id_of(room_access_name(room->access))};
         bool is_in_notes = notes_are_renamed(&notes, before, NULL);
         if (is_in_notes) { /* the notes below the last message are sent with the state */
             room->has_new_state = true;

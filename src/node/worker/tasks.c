@@ -441,6 +441,7 @@ void tasks_run(struct web_thread *thread, const struct principal *principal,
     task->owner = owner;
     task->session = deed->session;
     task->language = deed->language;
+    task->is_from_page = deed->is_from_page;
     task->room = arena_keep(&task->texts, deed->room);
     for (const struct field *field = action->fields; field != NULL && field->name != NULL; field++)
         if (deed->params != NULL && params_has(deed->params, field->name))

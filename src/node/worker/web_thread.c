@@ -128,6 +128,30 @@ static bool has_new_look(const struct accounts *before, const struct accounts *a
     return false;
 }
 
+static bool is_in_rooms_of(const struct account *account, const struct account *other)
+{
+    for (size_t i = 0; other != NULL && i < other->memberships_count; i++) {
+        const struct membership *one = &other->memberships[i];
+        if ((one->flags & MEMBERSHIP_DIRECT) == 0 &&
+            account_membership(account, &one->room) == NULL)
+            return false;
+    }
+    return true;
+}
+
+/* Has a guest joined or left a room? Its notes name them only while they are in it. */
+static bool has_moved_guest(const struct accounts *before, const struct accounts *after,
+                            const struct id_list *changed)
+{
+    for (size_t i = 0; i < changed->count; i++) {
+        const struct account *was = accounts_find(before, &changed->ids[i]);
+        const struct account *is = accounts_find(after, &changed->ids[i]);
+        if (account_is_guest(is) && !(is_in_rooms_of(is, was) && is_in_rooms_of(was, is)))
+            return true;
+    }
+    return false;
+}
+
 static void take_accounts(struct web_thread *thread, const struct accounts_msg *msg)
 {
     struct accounts *before = thread->accounts;
@@ -149,6 +173,8 @@ static void take_accounts(struct web_thread *thread, const struct accounts_msg *
     if (is_renamed) {
         rooms_rename(thread->rooms, before);
         viewers_rename(thread->viewers);
+    } else if (has_moved_guest(before, msg->accounts, &ids)) {
+        rooms_rename(thread->rooms, before);
     }
     viewers_catalog(thread->viewers);
     accounts_unref(before);

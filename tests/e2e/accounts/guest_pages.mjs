@@ -151,3 +151,36 @@ test('a guest learns why a mention or a link may lead nowhere', limit, async () 
   const client = await new Guest(node).signIn('gina');
   assert.match((await client.open('/lobby')).html, /or you are not in it/);
 });
+
+test(
+  "another customer's guest is not suggested, and is added after a question",
+  limit,
+  async () => {
+    for (const name of ['Anna', 'Anton']) {
+      await tokenOf(cluster, name);
+      await setRole(name.toLowerCase(), 'guest');
+    }
+    await must(node, 'POST /api/rooms', token, { name: 'bolt', members: ['anna'] });
+    await kari.open(`${node.url}/bolt`);
+    await kari.page.keyboard.press('Control+k');
+    await kari.page.locator('.finder input').fill('an');
+    await sees(kari, '.finder [role=option]', '@anton');
+    await kari.page.keyboard.press('Escape');
+    await kari.page.locator('.finder').waitFor({ state: 'detached' });
+    await kari.page.fill('#compose', '@an');
+    await sees(kari, '#complete [role=option]', '@anna');
+    assert.doesNotMatch(await kari.page.innerText('#complete'), /anton/);
+
+    await kari.open(`${node.url}/bolt/members`);
+    await kari.page.focus('#members');
+    await kari.page.locator('#add-form').getByRole('combobox').fill('Anton');
+    await sees(kari, '[role=option]', '@anton');
+    await kari.page.keyboard.press('Enter');
+    await press(kari, 'Add');
+    await sees(kari, '#ask-first', 'You are adding: Anton (@anton). Already here: Anna (@anna).');
+    await kari.accessible();
+    await press(kari, 'Yes, go on');
+    await sees(kari, '#members-list [data-login=anton]');
+    await lacks(kari, '#ask-first');
+  },
+);

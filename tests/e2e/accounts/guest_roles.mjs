@@ -137,17 +137,18 @@ describe('the role of a guest', { skip }, () => {
     await addPerson(cluster, 'inside', { role: 'guest' });
     await addPerson(cluster, 'plain');
     await must(node, 'POST /api/rooms', boss, { name: 'open', members: ['plain', 'inside'] });
+    await must(node, 'POST /api/rooms', boss, { name: 'staff', members: ['plain'] });
     const { room: key } = await must(node, 'POST /api/rooms', boss, {
       name: 'Shut',
       private: true,
       members: ['inside'],
     });
     for (const [login, room, text, hint] of [
-      ['plain', 'open', '@away', /@away reached nobody.*can add a guest/],
+      ['plain', 'staff', '@away', /@Ada Way reached nobody.*can add a guest/],
       ['inside', key, '@plain', /@plain reached nobody/],
-      ['boss', 'open', '@away', /Ada Way \(guest\) is not in this room/],
-      ['boss', 'open', '@Ada Way', /Ada Way \(guest\) is not in this room/],
-      ['plain', 'open', '@ada', /@ada reached nobody.*can add a guest/],
+      ['boss', 'staff', '@away', /Ada Way \(guest\) is not in this room/],
+      ['boss', 'staff', '@Ada Way', /Ada Way \(guest\) is not in this room/],
+      ['plain', 'open', '@ada', /@ada reached nobody.*That guest is not in this room/],
       ['inside', 'open', '@ada', /@ada reached nobody.*As a guest/],
     ]) {
       const view = await (await new Browser(node).signIn(login)).view(`/${room}`);

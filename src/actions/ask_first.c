@@ -1,0 +1,70 @@
+#include "actions/ask_first.h"
+
+enum { NAMED_MAX = 10, QUESTION_MAX = 16 * 1024 };
+
+/* Guests choose their own names, so each gets its login. */
+static void add_names(struct buf *out, const struct task *task, const struct id_list *people)
+{
+    for (size_t i = 0; i < people->count && i < NAMED_MAX; i++) {
+        const struct account *account = accounts_find(task->tables.accounts, &people->ids[i]);
+        if (i > 0) buf_add(out, slice_from(trc(task->language, "between names", ", ")));
+        buf_add(out, account_name(account));
+        buf_printf(out, " (@%s)", account->login);
+    }
+    if (people->count > NAMED_MAX) buf_printf(out, " +%zu", people->count - NAMED_MAX);
+}
+
+/* Appends a translated sentence whose %s names the people. Appends nothing if there are none. */
+static void add_warning(struct buf *question, const struct task *task, const char *sentence,
+                        const struct id_list *people)
+{
+    if (people->count == 0) return;
+    LOCAL_BUF(names, QUESTION_MAX);
+    add_names(&names, task, people);
+    if (question->len > 0) buf_add_char(question, ' ');
+    words_text(question, sentence, WORD_TEXT(buf_slice(&names)));
+}
+
+static bool has_strangers(const struct accounts *accounts, const struct id_list *guests)
+{
+    for (size_t i = 0; i < guests->count; i++) {
+        const struct account *one = accounts_find(accounts, &guests->ids[i]);
+        for (size_t k = 0; k < i; k++)
+            if (!reader_sees_person(one, accounts_find(accounts, &guests->ids[k]))) return true;
+    }
+    return false;
+}
+
+/* A room with guests gets the warning even if they know the newcomer, who gains its history. */
+static void warn_of_guests(struct buf *question, const struct task *task,
+                           const struct room_card *card, const struct id_list *people)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    const struct account *reader = task_reader(task), *account;
+    struct id_list present = {.count = 0}, joining = {.count = 0};
+    if (card != NULL && !room_is_managed_by(accounts, card, reader)) return; /* the chat refuses */
+    for (size_t place = 0; (account = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
+        if (!account_is_guest(account)) continue;
+        if (card != NULL && account_membership(account, &card->id) != NULL)
+            (void)id_list_put(&present, &account->id);
+        else if (id_list_has(people, &account->id))
+            (void)id_list_put(&joining, &account->id);
+    }
+    if (joining.count == 0 || (present.count == 0 && !has_strangers(accounts, &joining))) return;
+    /* Translators: %s names one guest or several. */
+    add_warning(question, task, tr(task->language, "You are adding: %s."), &joining);
+    /* Translators: %s names one guest or several. */
+    add_warning(question, task, tr(task->language, "Already here: %s."), &present);
+    buf_printf(question, " %s",
+               tr(task->language, "These guests will see each other, and all messages here."));
+}
+
+void ask_first(struct task *task, const struct room_card *card, const struct id_list *people)
+{
+    if (!task->is_from_page) return;
+    LOCAL_BUF(question, QUESTION_MAX);
+    warn_of_guests(&question, task, card, people);
+    if (question.len == 0 || slice_equal(buf_slice(&question), task_field(task, "agreed"))) return;
+    task->summary = arena_keep(&task->texts, buf_slice(&question));
+    task->is_unconfirmed = true;
+}

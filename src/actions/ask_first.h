@@ -1,0 +1,13 @@
+/* The question that a page asks before it adds people, if a mistake would reveal something.
+ *
+ * The task then sends nothing, and its summary is the question. The page shows it in the same form
+ * (pages/ask_first.heex), with a button that sends it back in the field "agreed". So an answer does
+ * not count if the question has changed meanwhile. The API is never asked.
+ */
+#pragma once
+#include "actions/task.h"
+
+#define AGREED_FIELD "agreed", .is_form_only = true
+
+/* `people` are about to join the room. `card` is NULL for a new room or conversation. */
+void ask_first(struct task *task, const struct room_card *card, const struct id_list *people);
