@@ -197,13 +197,26 @@ paths:
     put:
       tags: [Rooms]
       operationId: addRoomMember
-      summary: Join a public room, or add somebody to a room
+      summary: Join a public room, add somebody to a room, or appoint a manager
       security: *person
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                manager:
+                  type: boolean
+                  description: |
+                    Appoints or dismisses the person as a manager. Without it, a manager stays one.
+                    Needs a manager, and data format 6. A guest, a bot or a deactivated person gets
+                    422 `invalid_manager`. Dismissing a manager who was not appointed, such as the
+                    room's creator, gets 409 `stays_manager`.
       responses: &membership
         '200': {$ref: '#/components/responses/Key'}
         '403':
           description: |
-            `not_manager`: only the room's creator or an administrator can remove others.
+            `not_manager`: only the room's managers can remove others, add guests and set `manager`.
             `announcement_only`: only they can add a bot to this room
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404': {$ref: '#/components/responses/NoMember'}
@@ -1554,6 +1567,18 @@ paths:
       summary: Remove a person's picture
       security: *managers
       responses: *gone
+  /api/accounts/{login}/rooms:
+    parameters: *login
+    delete:
+      tags: [Accounts]
+      operationId: removeGuestFromRooms
+      summary: Remove a guest from all rooms
+      description: |
+        Includes archived rooms, and private rooms that the caller is not in. Direct conversations
+        stay. For anybody but a guest, the error is 409 `not_guest`. After another error, the guest
+        may still have some rooms, so repeat the request.
+      security: *managers
+      responses: *gone
   /api/accounts/{login}/deactivate:
     parameters: *login
     post:
@@ -2185,12 +2210,13 @@ components:
           type: array
           items:
             type: object
-            required: [login, name, role, active]
+            required: [login, name, role, active, manager]
             properties:
               login: {type: string, description: Or a bot's name}
               name: {type: string}
               role: {type: string, enum: [member, admin, guest, bot]}
               active: {type: boolean}
+              manager: {type: boolean, description: 'They manage the room, by appointment or otherwise (rooms.md)'}
         next: {type: string, nullable: true}
     Sent:
       type: object
@@ -2275,7 +2301,7 @@ components:
             pause_set, quiet_days_set,
             room_announcement_set, room_group_set, later_set, later_due,
             guest_created, guest_invited, guest_role_set, codes_guessed, settings_named,
-            app_lease_set, language_set]
+            app_lease_set, language_set, manager_set]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2306,7 +2332,7 @@ components:
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
         v:
           type: integer
-          x-extensible-enum: [3, 4, 5]
+          x-extensible-enum: [3, 4, 5, 6]
           description: The data format whose rules it follows (formats.md). Later releases add more
         removed: *removed
         hash:
@@ -2536,7 +2562,7 @@ components:
               at: *time
               type: {type: string, description: The kind of event (formats.md)}
               by: *text
-              account: {type: string, description: Whom it is about. Empty for an entry about a room alone}
+              account: {type: string, description: Whom it is about. Empty for an entry about a room alone. Only `text` names all of several guests}
               text: {type: string, description: The same as a sentence}
         next: *count_or_null
     Status:

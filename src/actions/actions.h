@@ -39,7 +39,11 @@ extern const struct action action_save_for_later, action_finish_later;
 
 /* room_actions.c */
 extern const struct action action_create_room, action_open_direct, action_change_room,
-    action_add_members, action_add_successor, action_remove_member;
+    action_add_members, action_add_successor, action_remove_member, action_set_manager;
+/* Adds members like action_add_members, but also takes the field "manager". */
+extern const struct action action_put_member;
+/* For administrators: removes a guest from every room, including those that they cannot see. */
+extern const struct action action_remove_from_rooms;
 /* deleting.c: for administrators. Without the field "confirm" they only count. */
 extern const struct action action_retain, action_retain_room, action_show_retention,
     action_show_room_retention, action_delete_room, action_purge;

@@ -403,6 +403,57 @@ static void plan_remove_member(struct task *task)
                &(struct id_list){.count = 1, .ids = {account->id}});
 }
 
+/* ---- managers ---- */
+
+static void add_manager(struct task *task, const struct account *account, bool is_manager)
+{
+    LOCAL_BUF(body, CHAT_TEXT_MAX);
+    buf_add_char(&body, is_manager ? '+' : '-');
+    buf_add_hex(&body, &account->id, sizeof account->id);
+    task_add_in(task, EVENT_MANAGER_SET, task->room, buf_slice(&body));
+}
+
+/* It adds nobody, so an outdated page cannot bring back a person who was removed. */
+static void plan_set_manager(struct task *task)
+{
+    if (take_room(task) == NULL) return;
+    const struct account *account = find_member(task, task_field(task, "login"));
+    if (account != NULL) add_manager(task, account, params_flag(&task->params, "manager"));
+}
+
+/* The chat would reject manager_set only after the person was added to the room. */
+static bool check_manager(struct task *task, const struct room_card *card,
+                          const struct account *account, bool is_manager)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    if (task->tables.format < FORMAT_MANAGERS) return task_reject(task, CHAT_NOT_YET);
+    if (card_is_direct(card)) return task_reject(task, CHAT_IS_DIRECT);
+    if (!room_is_managed_by(accounts, card, task_reader(task)))
+        return task_reject(task, CHAT_NOT_MANAGER);
+    if (is_manager) return room_takes_manager(account) || task_reject(task, CHAT_MANAGER_INVALID);
+    if (room_takes_manager(account) && room_is_managed_by(accounts, card, account) &&
+        !room_has_appointed(card, account))
+        return task_fail(task, 409, "stays_manager", "manager",
+                         "This person manages the room as its creator, as an administrator, or "
+                         "because it has no other manager.");
+    return true;
+}
+
+static void plan_put_member(struct task *task)
+{
+    if (!params_has(&task->params, "manager")) {
+        plan_add_members(task);
+        return;
+    }
+    const struct room_card *card = take_room(task);
+    if (card == NULL) return;
+    const struct account *account = find_member(task, task_field(task, "members"));
+    bool is_manager = params_flag(&task->params, "manager");
+    if (account == NULL || !check_manager(task, card, account, is_manager)) return;
+    if (account_membership(account, &card->id) == NULL) plan_add_members(task);
+    if (is_manager != room_has_appointed(card, account)) add_manager(task, account, is_manager);
+}
+
 /* The field "room" is a key or a title. Administrators must not get into private rooms this way. */
 static void plan_add_successor(struct task *task)
 {
@@ -443,6 +494,55 @@ static void plan_add_successor(struct task *task)
     }
 }
 
+/* ---- all rooms of a guest ---- */
+
+/* Before FORMAT_GUEST_REMOVAL, a private room accepts no command from an outsider. So the node lets
+ * the guest leave it, which only an active account can do. */
+static void add_guest_removal(struct task *task, const struct account *guest,
+                              const struct room_card *card)
+{
+    bool is_outside =
+        room_is_private(card->key) && account_membership(task_reader(task), &card->id) == NULL;
+    bool must_leave = is_outside && task->tables.format < FORMAT_GUEST_REMOVAL;
+    if (must_leave && !guest->is_active) return;
+    struct task_step *step = add_people(task, EVENT_MEMBER_REMOVED, card->key,
+                                        &(struct id_list){.count = 1, .ids = {guest->id}});
+    step->may_be_done = true;
+    step->is_from_outside = is_outside;
+    step->is_by_subject = must_leave;
+}
+
+/* The task succeeds when a plan finds no room left, and fails after a round without progress. */
+static void plan_remove_from_rooms(struct task *task)
+{
+    size_t before = task->work_left;
+    const struct account *guest = before == 0
+                                      ? task_find_login(task, task_field(task, "login"))
+                                      : accounts_find(task->tables.accounts, &task->account);
+    if (guest == NULL) {
+        task_reject(task, CHAT_NO_ACCOUNT);
+        return;
+    }
+    if (!account_is_guest(guest)) {
+        task_fail(task, 409, "not_guest", NULL, N_("Only a guest can be removed from all rooms."));
+        return;
+    }
+    task->account = guest->id;
+    task->work_left = 0;
+    for (size_t i = 0; i < guest->memberships_count; i++) {
+        const struct room_card *card =
+            catalog_find_id(task->tables.catalog, &guest->memberships[i].room);
+        if (card != NULL && card_is_direct(card)) continue;
+        task->work_left++;
+        if (card != NULL && task->steps_count < TASK_STEPS_MAX)
+            add_guest_removal(task, guest, card);
+    }
+    if (task->work_left > 0 && task->steps_count == 0)
+        task_reject(task, task->tables.format < FORMAT_GUEST_REMOVAL ? CHAT_NOT_YET : CHAT_BUSY);
+    else if (before > 0 && task->work_left >= before)
+        task_reject(task, CHAT_BUSY);
+}
+
 #define SWITCH_FIELD(member, name, ...) {name, .type = FIELD_FLAG},
 static const struct field change_fields[] = {
     {"name", .type = FIELD_TEXT},
@@ -478,6 +578,20 @@ const struct action action_add_members = {
     .plan = plan_add_members};
 const struct action action_remove_member = {
     .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};
+const struct action action_put_member = {.access = ACTION_PERSON,
+                                         .fields = FIELDS({"manager", .type = FIELD_FLAG}),
+                                         .target = "members",
+                                         .manages_rooms = true,
+                                         .plan = plan_put_member};
+const struct action action_set_manager = {.access = ACTION_PERSON,
+                                          .fields = FIELDS({"manager", .type = FIELD_FLAG}),
+                                          .target = "login",
+                                          .manages_rooms = true,
+                                          .plan = plan_set_manager};
+const struct action action_remove_from_rooms = {.access = ACTION_ADMIN,
+                                                .target = "login",
+                                                .needs_accounts = true,
+                                                .plan = plan_remove_from_rooms};
 const struct action action_add_successor = {.access = ACTION_ADMIN,
                                             .fields = FIELDS({"room", .is_required = true}),
                                             .target = "login",

@@ -77,6 +77,8 @@ struct task_step {
     uint64_t about;           /* the message that it names, or 0 */
     struct slice files;       /* a list (chat/files.h) */
     bool is_by_operator;      /* the operator sends it instead of the actor */
+    bool is_by_subject;       /* the person task->account sends it instead of the actor */
+    bool is_from_outside;     /* the sender need not see the room: see struct submission */
     bool is_optional;         /* the task goes on if the chat rejects it */
     bool may_be_done;         /* the task goes on if another command has done it first */
 };
@@ -130,6 +132,9 @@ struct task {
     /* If `plan` sets it, it is called when a step after the first is rejected. It may reword the
      * outcome. */
     void (*on_half_done)(struct task *task);
+    /* For work that may exceed TASK_STEPS_MAX. While `plan` leaves this count above 0, it is called
+     * again after its steps, with newer tables. */
+    size_t work_left;
 
     /* ---- the plan, made by the functions below ---- */
     struct task_step steps[TASK_STEPS_MAX];

@@ -174,9 +174,9 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
     const struct params *query =
         input_query(ctx, request, list_fields, is_paged ? QUERY_LENIENT : QUERY_STRICT);
     if (query == NULL) return;
-    struct room_id room = room_id_of(room_access_name(ctx->room));
-    struct list list =
-        list_members(ctx->accounts, principal_reader(ctx->accounts, &ctx->caller.principal), &room);
+    const struct room_card *card = room_access_card(ctx->room, ctx->catalog);
+    struct list list = list_members(
+        ctx->accounts, principal_reader(ctx->accounts, &ctx->caller.principal), &card->id);
     size_t place = list_after(&list, params_get(query, "after"));
     struct buf *body = context_begin_json(ctx);
     buf_add(body, slice_of("\"members\":["));
@@ -187,6 +187,9 @@ void handle_members(struct request_context *ctx, const struct http_request *requ
         json_add_text(body, "name", account_name(account));
         json_add_text(body, "role", slice_from(role_names[account->role]));
         json_add_bool(body, "active", account->is_active);
+        json_add_bool(body, "manager",
+                      !card_is_direct(card) && room_takes_manager(account) &&
+                          room_is_managed_by(ctx->accounts, card, account));
         buf_add_char(body, '}');
     }
     list_add_next(body, &list, place);

@@ -113,7 +113,7 @@
 #define ACTION_ROUTE_TABLE(X)                                                                     \
     X(ROUTE_CREATE_ROOM, "/api/rooms", ROUTE_WRITES, FOR_API, action_create_room, reply_room)     \
     X(ROUTE_ADD_TO_ROOM, "/api/rooms/:room/members/:login", ROUTE_PUTS, FOR_API,                  \
-      action_add_members, reply_room)                                                             \
+      action_put_member, reply_room)                                                              \
     X(ROUTE_REMOVE_FROM_ROOM, "/api/rooms/:room/members/:login", ROUTE_DELETES, FOR_API,          \
       action_remove_member, reply_room)                                                           \
     X(ROUTE_FOLLOWING, "/api/rooms/:room/threads/:number/following", ROUTE_READS, FOR_API,        \
@@ -174,6 +174,8 @@
       reply_account)                                                                              \
     X(ROUTE_PICTURE_REMOVAL, "/api/accounts/:login/picture", ROUTE_DELETES, FOR_ACCOUNTS,         \
       action_remove_picture, reply_account)                                                       \
+    X(ROUTE_GUEST_ROOMS, "/api/accounts/:login/rooms", ROUTE_DELETES, FOR_ACCOUNTS,               \
+      action_remove_from_rooms, reply_account)                                                    \
     X(ROUTE_DEACTIVATE, "/api/accounts/:login/deactivate", ROUTE_WRITES, FOR_ACCOUNTS,            \
       action_deactivate, reply_account)                                                           \
     X(ROUTE_ACTIVATE, "/api/accounts/:login/activate", ROUTE_WRITES, FOR_ACCOUNTS,                \

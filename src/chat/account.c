@@ -446,6 +446,7 @@ struct shared *account_apply(const struct account *before, const struct sender_i
         keep_credentials(after, before, event, &body);
     if (count > 0) memcpy(memberships, before->memberships, count * sizeof *memberships);
     if (event->kind == EVENT_TIME_SET_BACK) set_times_back(after, event);
+    if (event->kind == EVENT_GUEST_ROLE_SET) memberships_demote(memberships, count);
     if (kind_has(event->kind, KIND_MEMBERSHIP))
         after->memberships_count = memberships_apply(memberships, count, id, event);
     if (is_subject) change(after, event, &body, erasures);

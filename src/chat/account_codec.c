@@ -85,7 +85,7 @@ static void walk_membership(struct codec *codec, struct membership *membership)
     membership->since = number(codec, membership->since, 8);
     membership->joined_at = number(codec, membership->joined_at, 8);
     membership->hidden_at = number(codec, membership->hidden_at, 8);
-    membership->flags = choice(codec, membership->flags, 2 * MEMBERSHIP_SILENCED);
+    membership->flags = choice(codec, membership->flags, 2 * MEMBERSHIP_MANAGER);
 }
 
 static void walk_choices(struct codec *codec, struct notify_choices *choices)

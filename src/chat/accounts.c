@@ -26,6 +26,7 @@ struct room_size {
     struct room_id room; /* first, for id_compare */
     uint32_t members;    /* above 0 */
     uint32_t guests;     /* among the members */
+    uint32_t managers;   /* members with MEMBERSHIP_MANAGER */
 };
 
 struct accounts {
@@ -151,6 +152,8 @@ static void count_rooms(struct accounts *table, const struct account *account, b
         }
         size->members = is_in ? size->members + 1 : size->members - 1;
         if (account_is_guest(account)) size->guests = is_in ? size->guests + 1 : size->guests - 1;
+        if ((membership->flags & MEMBERSHIP_MANAGER) != 0)
+            size->managers = is_in ? size->managers + 1 : size->managers - 1;
         if (size->members == 0)
             memmove(size, size + 1, (--table->rooms_count - place) * sizeof *size);
     }
@@ -296,6 +299,12 @@ size_t accounts_count_guests(const struct accounts *accounts, const struct room_
 {
     size_t at;
     return accounts != NULL && find_size(accounts, room, &at) ? accounts->rooms[at].guests : 0;
+}
+
+size_t accounts_count_managers(const struct accounts *accounts, const struct room_id *room)
+{
+    size_t at;
+    return accounts != NULL && find_size(accounts, room, &at) ? accounts->rooms[at].managers : 0;
 }
 
 bool accounts_changed(struct id_list *ids, const struct accounts *before,

@@ -29,6 +29,8 @@ size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
 size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room);
 /* Counts the guests among them. */
 size_t accounts_count_guests(const struct accounts *accounts, const struct room_id *room);
+/* Counts the active members whom manager_set has appointed. */
+size_t accounts_count_managers(const struct accounts *accounts, const struct room_id *room);
 
 /* The cluster's private key for Web Push, or NULL if it has none yet. */
 const uint8_t *accounts_push_key(const struct accounts *accounts);

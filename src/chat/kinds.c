@@ -111,6 +111,12 @@ static enum chat_rejection check_person(struct slice body)
     return valid_if(id_list_read(&people, body) && people.count == 1);
 }
 
+static enum chat_rejection check_manager(struct slice body)
+{
+    bool has_sign = slice_take(&body, "+") || slice_take(&body, "-");
+    return has_sign ? check_person(body) : CHAT_TEXT_INVALID;
+}
+
 static enum chat_rejection check_mark(struct slice body)
 {
     unsigned mark;
@@ -229,6 +235,7 @@ static const struct body title_body = {CHECKED(check_title, REFERS_TO_NONE)};
 static const struct body direct_body = {CHECKED(check_direct, REFERS_TO_NONE)};
 static const struct body people_body = {CHECKED(check_people, REFERS_TO_NONE)};
 static const struct body person_body = {CHECKED(check_person, REFERS_TO_NONE)};
+static const struct body manager_body = {CHECKED(check_manager, REFERS_TO_NONE)};
 static const struct body mark_body = {CHECKED(check_mark, REFERS_TO_NONE)};
 static const struct body slack_id_body = {CHECKED(check_slack_id, REFERS_TO_NONE)};
 static const struct body settings_body = {CHECKED(check_settings, REFERS_BY_NUMBER)};

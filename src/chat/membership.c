@@ -63,8 +63,8 @@ const char *membership_notify_mark(unsigned flags, struct slice choice)
 
 void membership_subjects(struct id_list *ids, const struct event *event)
 {
-    if (event->kind != EVENT_ROOM_MARKED && id_list_read(ids, event->body) && ids->count > 0)
-        return;
+    struct slice list = slice_skip(event->body, event->kind == EVENT_MANAGER_SET ? 1 : 0);
+    if (event->kind != EVENT_ROOM_MARKED && id_list_read(ids, list) && ids->count > 0) return;
     ids->count = 1;
     ids->ids[0] = event->sender_id;
 }
@@ -78,6 +78,18 @@ static void mark(struct membership *membership, const struct event *event)
     membership->flags =
         event->body.at[0] == '+' ? membership->flags | flag : membership->flags & ~flag;
     if (flag == MEMBERSHIP_HIDDEN) membership->hidden_at = event->seq;
+}
+
+static void set_manager(struct membership *membership, bool is_manager)
+{
+    const unsigned flag = MEMBERSHIP_MANAGER;
+    membership->flags = is_manager ? membership->flags | flag : membership->flags & ~flag;
+}
+
+void memberships_demote(struct membership *all, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        set_manager(&all[i], false);
 }
 
 /* The others see a new direct conversation only once it has a message. */
@@ -99,6 +111,8 @@ size_t memberships_apply(struct membership *all, size_t count, const struct send
     bool is_member = place < count && id_compare(&all[place].room, &room) == 0;
     bool joins = event->kind == EVENT_ROOM_CREATED || event->kind == EVENT_MEMBERS_ADDED;
     if (is_member && event->kind == EVENT_ROOM_MARKED) mark(&all[place], event);
+    if (is_member && event->kind == EVENT_MANAGER_SET)
+        set_manager(&all[place], slice_starts(event->body, slice_of("+")));
     if (is_member && (event->kind == EVENT_MEMBER_REMOVED || event->kind == EVENT_ROOM_DELETED))
         memmove(&all[place], &all[place + 1], (--count - place) * sizeof *all);
     if (is_member || !joins) return count;

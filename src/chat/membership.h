@@ -34,7 +34,8 @@ enum { /* the flags of a membership. room_marked sets those that have a name her
        MEMBERSHIP_DIRECT = 16,
        /* Without these two, only mentions notify. Setting one clears the other. */
        MEMBERSHIP_FOLLOWED = 32, /* "followed": all messages notify */
-       MEMBERSHIP_SILENCED = 64  /* "silenced": nothing does */
+       MEMBERSHIP_SILENCED = 64, /* "silenced": nothing does */
+       MEMBERSHIP_MANAGER = 128  /* manager_set has appointed the person */
 };
 
 struct membership {
@@ -60,6 +61,8 @@ bool membership_mark_read(unsigned *flag, struct slice body);
 
 /* Lists the accounts whose memberships the event changes. */
 void membership_subjects(struct id_list *ids, const struct event *event);
+/* Ends the appointments as a manager, for a person who becomes a guest. */
+void memberships_demote(struct membership *all, size_t count);
 /* Applies the event to the memberships of one of those accounts, which are sorted by room and have
  * space for one more. Returns their new number. */
 size_t memberships_apply(struct membership *all, size_t count, const struct sender_id *account,

@@ -75,8 +75,7 @@
       N_("A room's name has 1 to 64 characters, on one line."))                                    \
     X(CHAT_RENAMES_FULL, 409, "too_many_names", N_("This room was renamed as often as possible.")) \
     X(CHAT_ARCHIVED, 409, "archived", N_("This room is archived, so it can only be read."))        \
-    X(CHAT_NOT_MANAGER, 403, "not_manager",                                                        \
-      N_("Only the room's creator can do that, or an administrator who is in it."))                \
+    X(CHAT_NOT_MANAGER, 403, "not_manager", N_("Only a manager of this room can do that."))        \
     X(CHAT_NOT_MEMBER, 404, "not_member", N_("That account is not in this room."))                 \
     X(CHAT_MEMBERSHIPS_FULL, 409, "too_many_memberships",                                          \
       N_("One of these accounts is in as many rooms as possible."))                                \
@@ -127,7 +126,9 @@
     X(CHAT_NOT_FOR_GUESTS, 403, "forbidden",                                                       \
       N_("Guests cannot do that. Ask a member of the team."))                                      \
     X(CHAT_GUEST_NEEDS_MANAGER, 403, "not_manager",                                                \
-      N_("Only the room's creator or an administrator can add a guest."))
+      N_("Only a manager of this room can add a guest."))                                          \
+    X(CHAT_MANAGER_INVALID, 422, "invalid_manager",                                                \
+      N_("Guests, bots and deactivated people cannot manage a room."))
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -22,14 +22,32 @@ static bool is_admin(const struct account *account)
     return account->role == ROLE_ADMIN || account->role == ROLE_OPERATOR;
 }
 
+bool room_takes_manager(const struct account *account)
+{
+    return account_is_person(account) && account->is_active && !account_is_guest(account);
+}
+
+bool room_has_appointed(const struct room_card *card, const struct account *account)
+{
+    const struct membership *membership = account_membership(account, &card->id);
+    return membership != NULL && (membership->flags & MEMBERSHIP_MANAGER) != 0;
+}
+
+bool room_has_lost_creator(const struct accounts *accounts, const struct room_card *card)
+{
+    const struct account *creator = accounts_find(accounts, &card->state.creator);
+    return account_membership(creator, &card->id) == NULL || !creator->is_active ||
+           account_is_guest(creator);
+}
+
 static bool is_managed_by_member(const struct accounts *accounts, const struct room_card *card,
                                  const struct sender_id *id)
 {
     if (account_is_guest(accounts_find(accounts, id))) return false;
     if (sender_id_equal(id, &card->state.creator)) return true;
-    const struct account *creator = accounts_find(accounts, &card->state.creator);
-    return room_is_private(card->key) && (account_membership(creator, &card->id) == NULL ||
-                                          !creator->is_active || account_is_guest(creator));
+    if (accounts_count_managers(accounts, &card->id) > 0)
+        return room_has_appointed(card, accounts_find(accounts, id));
+    return room_is_private(card->key) && room_has_lost_creator(accounts, card);
 }
 
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
@@ -239,6 +257,24 @@ static enum chat_rejection judge_default(const struct judging *judging)
     return unless(count < DEFAULT_ROOMS_MAX, CHAT_NO_DEFAULT);
 }
 
+/* Returns the account with this id in hex, if it is in the room. */
+static const struct account *find_member(const struct judging *judging, struct slice hex)
+{
+    struct sender_id id;
+    if (!slice_to_bytes(hex, &id, sizeof id)) return NULL;
+    const struct account *account = accounts_find(judging->chat->accounts, &id);
+    return account_membership(account, &judging->card->id) == NULL ? NULL : account;
+}
+
+static enum chat_rejection judge_manager(const struct judging *judging)
+{
+    struct slice body = judging->command->text;
+    const struct account *member = find_member(judging, slice_skip(body, 1));
+    if (member == NULL) return CHAT_NOT_MEMBER;
+    return unless(slice_starts(body, slice_of("-")) || room_takes_manager(member),
+                  CHAT_MANAGER_INVALID);
+}
+
 static enum chat_rejection judge_management(const struct judging *judging)
 {
     const struct accounts *accounts = judging->chat->accounts;
@@ -260,10 +296,9 @@ static enum chat_rejection judge_management(const struct judging *judging)
         return judge_joiners(judging, &people, &card->id);
     bool is_leaving = has_people && sender_id_equal(&people.ids[0], &judging->sender->id);
     if (!is_leaving && !is_manager) return CHAT_NOT_MANAGER;
+    if (kind == EVENT_MANAGER_SET) return judge_manager(judging);
     if (has_people)
-        return unless(account_membership(accounts_find(accounts, &people.ids[0]), &card->id) !=
-                          NULL,
-                      CHAT_NOT_MEMBER);
+        return unless(find_member(judging, judging->command->text) != NULL, CHAT_NOT_MEMBER);
     if (kind == EVENT_ROOM_GROUP_SET && slice_is(judging->command->text, "yes"))
         return unless(!room_is_private(card->key), CHAT_NO_GROUP);
     return kind == EVENT_ROOM_RENAMED ? judge_name(judging) : CHAT_ACCEPTED;
@@ -295,6 +330,15 @@ static enum chat_rejection judge_guest(const struct judging *judging)
                   CHAT_NOT_FOR_GUESTS);
 }
 
+/* An administrator may remove a guest from a private room without being in it. */
+static bool is_removal_of_guest(const struct judging *judging)
+{
+    const struct command *command = judging->command;
+    return command->kind == EVENT_MEMBER_REMOVED && command->format >= FORMAT_GUEST_REMOVAL &&
+           is_admin(judging->sender) && !card_is_direct(judging->card) &&
+           account_is_guest(find_member(judging, command->text));
+}
+
 enum chat_rejection room_judge(const struct chat *chat, const struct command *command)
 {
     enum event_kind kind = command->kind;
@@ -319,6 +363,7 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
     if (kind == EVENT_MEMBERS_ADDED && command->format >= FORMAT_SUCCESSORS &&
         judging.sender->role == ROLE_OPERATOR && room_is_deserted(chat->accounts, card))
         return judge_management(&judging);
+    if (is_removal_of_guest(&judging)) return CHAT_ACCEPTED;
     if (room_is_private(card->key) && account_membership(judging.sender, &card->id) == NULL &&
         !command_is_by_operator(command))
         return CHAT_NO_ROOM;

@@ -29,8 +29,15 @@ void room_id_of_people(struct room_id *id, const struct accounts *accounts,
 bool room_fits_account(const struct catalog *catalog, const struct account *account,
                        uint32_t format, bool is_direct);
 
-/* May the account rename and archive the room, add guests, and remove others? If the creator of a
- * private room is gone or a guest, all its members may. A guest never may. */
+/* Can manager_set appoint the account? */
+bool room_takes_manager(const struct account *account);
+/* Has manager_set appointed the account in this room? */
+bool room_has_appointed(const struct room_card *card, const struct account *account);
+/* Has the room's creator left it, lost access or become a guest? */
+bool room_has_lost_creator(const struct accounts *accounts, const struct room_card *card);
+/* May the account rename and archive the room, add guests, remove others and appoint managers?
+ * Administrators, the creator and appointed members may. If a private room has neither its creator
+ * nor an appointed manager, all its members may. A guest never may. */
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
                         const struct account *account);
 /* May the account write outside threads, pin and describe? In an announcement room, only managers

@@ -22,6 +22,11 @@ void members_remove(struct live_event *event)
     page_act_here(event, &action_remove_member);
 }
 
+void members_set_manager(struct live_event *event)
+{
+    page_act_here(event, &action_set_manager);
+}
+
 void members_close(struct members *members)
 {
     mem_free(members->error);
@@ -33,7 +38,8 @@ bool members_done(struct members *members, const struct live *live, const struct
 {
     bool is_adding = info->action == &action_add_members;
     if (live->route->panel != PANEL_MEMBERS ||
-        !(is_adding || info->action == &action_remove_member))
+        !(is_adding || info->action == &action_remove_member ||
+          info->action == &action_set_manager))
         return false;
     const char *error =
         info->outcome->status == 0 ? NULL : tr(live->locale.language, page_explain(info->outcome));
@@ -69,6 +75,10 @@ static struct member_row row_of(const struct account *account, const struct room
     LOCAL_BUF(text, TEXT_MAX);
     person_add_face(&text, live->host, account);
     row.face.text = arena_move(arena, &text);
+    row.is_appointed = room_has_appointed(card, account);
+    if (row.is_appointed || (account->role == ROLE_ADMIN && !card_is_direct(card)))
+        /* Translators: a badge of a member who manages the room. */
+        row.badge = tr(live->locale.language, "manager");
     if (sender_id_equal(&account->id, &card->state.creator) && !card_is_direct(card))
         /* Translators: a badge of the member who created the room. */
         row.badge = tr(live->locale.language, "creator");
@@ -80,6 +90,14 @@ static struct member_row row_of(const struct account *account, const struct room
     buf_printf(&text, "/-/people?q=%%40%s", account->login);
     row.direct = arena_move(arena, &text);
     return row;
+}
+
+/* The creator and administrators need no appointment. */
+static bool offers_manager(const struct room_card *card, const struct account *account)
+{
+    if (room_has_appointed(card, account)) return true;
+    return room_takes_manager(account) && account->role != ROLE_ADMIN &&
+           !sender_id_equal(&account->id, &card->state.creator);
 }
 
 static void fill_rows(struct members_view *view, const struct room_card *card,
@@ -104,6 +122,10 @@ static void fill_rows(struct members_view *view, const struct room_card *card,
         if (may_remove && all[i].account != me)
             buf_printf(&text, "remove-%s", all[i].account->login);
         view->rows[i].form = arena_move(arena, &text);
+        if (may_remove && offers_manager(card, all[i].account))
+            buf_printf(&text, view->rows[i].is_appointed ? "dismiss-%s" : "appoint-%s",
+                       all[i].account->login);
+        view->rows[i].manager_form = arena_move(arena, &text);
     }
     mem_free(all);
 }

@@ -16,6 +16,8 @@ struct member_row {
     struct slice person, direct; /* for a person: the login, and the path to write to them */
     struct slice form;           /* the id of the form that removes them; empty = not allowed */
     const char *badge;
+    struct slice manager_form; /* the id of the form that appoints or dismisses; empty = none */
+    bool is_appointed;         /* as a manager */
 };
 
 struct members_view { /* the template's fields; the texts are in the arena */
@@ -28,6 +30,8 @@ struct members_view { /* the template's fields; the texts are in the arena */
 /* The handlers of the events "add_members" and "remove_member". PAGE_DONE follows. */
 void members_add(struct live_event *event);
 void members_remove(struct live_event *event);
+/* The same for "set_manager". */
+void members_set_manager(struct live_event *event);
 /* Takes the result of an action. Returns false unless the open panel shows it. */
 bool members_done(struct members *members, const struct live *live, const struct page_info *info);
 /* Forgets the error and the question. */

@@ -24,8 +24,9 @@ static bool may_give_access(const struct live *live, struct slice room)
 void page_act(struct live_event *event, const struct deed *deed)
 {
     const struct page_host *host = page_host(event->channel->host);
-    /* A new member's access would outlast the page's token. Loading the page checks the cookie. */
-    if (deed->action == &action_add_members && may_give_access(event->live, deed->room) &&
+    bool gives_rights = deed->action == &action_add_members || deed->action == &action_set_manager;
+    /* Those rights would outlast the page's token. Loading the page checks the cookie. */
+    if (gives_rights && may_give_access(event->live, deed->room) &&
         page_socket_of(event->channel)->is_provisional) {
         LOCAL_BUF(path, HTTP_LINE_MAX);
         side_add_path(&path, deed->room);

@@ -19,6 +19,9 @@ struct audit {
  * administrators. Returns 0, ERR_DENIED or an error of the reader. */
 int audit_read(struct audit *audit, const struct projections *projections,
                struct event_reader *reader, const struct principal *principal);
+/* Lists the guests whom the entry's event has added or removed, or else only entry->account. */
+void audit_subjects(struct id_list *ids, const struct projections *projections,
+                    const struct audit_entry *entry);
 /* Has the provider refused the person since their last sign-in? Unlike the account, the projection
  * also knows refusals from before FORMAT_REFUSALS. `account` may be NULL. */
 bool audit_is_refused(const struct projections *projections, const struct account *account);

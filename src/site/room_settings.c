@@ -112,7 +112,8 @@ static void fill(struct form_page *page, struct room_settings_page *view,
 static bool is_about_members(const struct form_page *page)
 {
     const struct action *action = page->form == NULL ? NULL : page->form->action;
-    return action == &action_add_members || action == &action_remove_member;
+    return action == &action_add_members || action == &action_remove_member ||
+           action == &action_set_manager;
 }
 
 static void show(struct form_page *page)
@@ -161,6 +162,7 @@ void handle_room_settings(struct request_context *ctx, const struct http_request
         {"change", &action_change_room, N_("Saved.")},
         {"add", &action_add_members, NULL},
         {"remove", &action_remove_member, NULL},
+        {"manager", &action_set_manager, NULL},
         {"retain", &action_retain_room, N_("Saved.")},
         {"delete", &action_delete_room, N_("Saved.")},
         {"follow", &action_follow, NULL},

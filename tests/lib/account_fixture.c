@@ -126,6 +126,12 @@ static struct id_list list_of(unsigned people)
     return list;
 }
 
+const char *manager_body(char sign, unsigned person)
+{
+    struct sender_id id = id_of_person(person);
+    return body_of("%c%s", sign, hex_of(id.bytes, sizeof id.bytes));
+}
+
 const char *subscription_body(uint64_t session)
 {
     return body_of("%" PRIu64 " %0130d %032d https://tea.example https://push.example/1", session,

@@ -38,6 +38,8 @@ uint64_t must_act_in(struct fixture *fixture, const char *room, unsigned by, enu
 __attribute__((format(printf, 1, 2))) const char *body_of(const char *format, ...);
 /* The ids of a set of people: 1u << KARI | 1u << OLA. */
 const char *people_body(unsigned people);
+/* For manager_set, with the sign "+" or "-". */
+const char *manager_body(char sign, unsigned person);
 const char *subscription_body(uint64_t session);
 /* The key of their direct conversation. */
 const char *direct_key(unsigned people);

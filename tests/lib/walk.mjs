@@ -155,6 +155,7 @@ function bodiesOf(where, who) {
             '{"announcement":true}',
             '{"group":true}',
             '{"starred":true}',
+            '{"manager":true}',
             '{"keep":"1s","confirm":true}',
             '{"confirm":true}',
             '{"colour":"red"}',
@@ -172,6 +173,7 @@ function bodiesOf(where, who) {
           'do=change&archived=true',
           `do=add&members=${who.login}`,
           'do=remove&login=friend',
+          'do=manager&login=friend&manager=true',
           'do=delete&confirm=true',
           'do=retain&keep=1s&confirm=true',
         ]

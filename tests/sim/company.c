@@ -333,6 +333,12 @@ static void name_member(struct doing *doing)
     add_ids(doing->text, 1u << (is_own ? doing->person : anybody(doing->company)));
 }
 
+static void name_manager(struct doing *doing)
+{
+    buf_add_char(doing->text, draw_chance(&doing->company->chance, 75) ? '+' : '-');
+    add_ids(doing->text, 1u << anybody(doing->company));
+}
+
 static void mark(struct doing *doing)
 {
     static const char *const marks[] = {"+muted", "-muted", "-muted", "+starred", "+silenced"};
@@ -389,6 +395,7 @@ static const struct {
              {14, EVENT_MEMBERS_ADDED, name_member},
              {10, EVENT_MEMBER_REMOVED, name_member},
              {6, EVENT_MEMBER_REMOVED, leave_item_behind},
+             {8, EVENT_MANAGER_SET, name_manager},
              {8, EVENT_ROOM_MARKED, mark},
              {8, EVENT_ROOM_GROUP_SET, switch_group},
              {6, EVENT_NAME_SET, manage},

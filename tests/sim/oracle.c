@@ -79,6 +79,8 @@ static void take_role(struct oracle_person *person, const struct event *event)
 {
     person->is_admin = slice_starts(event->body, slice_of("admin"));
     person->is_guest = slice_starts(event->body, slice_of("guest"));
+    for (size_t room = 0; person->is_guest && room < ORACLE_ROOMS; room++)
+        person->in[room].is_manager = false;
 }
 
 static void take_account(struct oracle *oracle, const struct event *event)
@@ -137,6 +139,13 @@ static void change_member(struct oracle_member *member, const struct event *even
         member->joined_at = event->seq;
         member->is_partner = event->kind == EVENT_ROOM_CREATED && event->body.len > 0;
     }
+}
+
+static void take_manager(struct oracle *oracle, size_t room, const struct event *event)
+{
+    struct sender_id id;
+    if (slice_to_bytes(slice_skip(event->body, 1), &id, sizeof id))
+        person_of(oracle, &id)->in[room].is_manager = event->body.at[0] == '+';
 }
 
 static void take_members(struct oracle *oracle, size_t room, const struct event *event)
@@ -347,6 +356,7 @@ void oracle_take(struct oracle *oracle, const struct event *event)
     case EVENT_THREAD_FOLLOWED: take_choice(oracle, event); break;
     case EVENT_MESSAGES_EXPIRED: oracle->rooms[room].gone_number = event->about; break;
     case EVENT_ROOM_GROUP_SET: oracle->rooms[room].is_group = slice_is(event->body, "yes"); break;
+    case EVENT_MANAGER_SET: take_manager(oracle, room, event); break;
     case EVENT_ROOM_DELETED: delete_room(oracle, room, event->number); break;
     case EVENT_ROOM_CREATED:
     case EVENT_MEMBERS_ADDED:

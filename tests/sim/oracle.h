@@ -25,7 +25,7 @@ struct oracle_member {
     uint64_t since;     /* number of the event by which the person joined; 0 = not a member */
     uint64_t joined_at; /* how many messages the room had then */
     uint64_t left;      /* number of the event by which the person last left; 0 = never */
-    bool is_muted, is_partner;
+    bool is_muted, is_partner, is_manager;
 };
 
 struct oracle_person { /* an account, or a visitor of an open cluster */

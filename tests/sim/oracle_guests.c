@@ -1,4 +1,4 @@
-/* The oracle's model of guests: what they see, and which events must never happen. */
+/* The oracle's model of guests and managers: what they see, and which events must never happen. */
 #include "oracle.h"
 
 static bool share_room(const struct oracle *oracle, const struct oracle_person *one,
@@ -63,8 +63,18 @@ static bool manages(const struct oracle *oracle, const struct oracle_person *per
 {
     const struct oracle_person *creator = find(oracle, &oracle->rooms[room].creator);
     if (!person->has_account || person->is_admin || person == creator) return true;
+    for (size_t i = 0; i < oracle->people_count; i++)
+        if (oracle->people[i].is_active && oracle->people[i].in[room].is_manager)
+            return person->in[room].is_manager;
     return oracle->rooms[room].is_private &&
            (creator->is_guest || !creator->is_active || creator->in[room].since == 0);
+}
+
+static bool may_remove_from_outside(const struct oracle_person *sender,
+                                    const struct oracle_person *member, const struct event *event)
+{
+    return (sender->is_admin || !sender->has_account) && member->is_guest &&
+           event->version >= FORMAT_GUEST_REMOVAL;
 }
 
 static bool is_open_to_guests(const struct event *event)
@@ -93,7 +103,9 @@ const char *oracle_broken_rule(const struct oracle *oracle, const struct event *
         return "a guest has acted outside their rooms";
     if (sender->is_guest && event->version >= FORMAT_PARTED_GUESTS && is_parted(oracle, room))
         return "a guest has acted in a parted conversation";
-    for (struct slice rest = event->body;
+    if (event_kinds[kind].author == BY_MANAGER && !manages(oracle, sender, room))
+        return "somebody who does not manage the room has changed it";
+    for (struct slice rest = slice_skip(event->body, kind == EVENT_MANAGER_SET ? 1 : 0);
          slice_to_bytes(slice_first(rest, 2 * sizeof id), &id, sizeof id);
          rest = slice_skip(rest, 2 * sizeof id)) {
         const struct oracle_person *other = find(oracle, &id);
@@ -101,6 +113,14 @@ const char *oracle_broken_rule(const struct oracle *oracle, const struct event *
             return "a guest has opened a conversation with a stranger";
         if (kind == EVENT_MEMBER_REMOVED && sender->is_guest && other != sender)
             return "a guest has removed somebody";
+        if (kind == EVENT_MEMBER_REMOVED && other != sender && !manages(oracle, sender, room))
+            return "somebody who does not manage the room has removed a member";
+        if (kind == EVENT_MEMBER_REMOVED && !oracle_may_read(oracle, sender, room) &&
+            !may_remove_from_outside(sender, other, event))
+            return "an outsider has removed somebody from a private room";
+        if (kind == EVENT_MANAGER_SET && event->body.at[0] == '+' &&
+            (other->is_guest || other->in[room].since == 0))
+            return "a guest or an outsider has become a manager";
         if (kind == EVENT_MEMBERS_ADDED && other->is_guest && !manages(oracle, sender, room))
             return "somebody who does not manage the room has added a guest";
     }

@@ -78,6 +78,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ROOM_GROUP_SET, MEMBER, ""},
                  {EVENT_MEMBERS_ADDED, MEMBER, ""},
                  {EVENT_MEMBER_REMOVED, MEMBER, ""},
+                 {EVENT_MANAGER_SET, MEMBER, ""},
                  {EVENT_ROOM_MARKED, MEMBER, ""},
                  {EVENT_THREAD_FOLLOWED, MEMBER, "yes"},
                  {EVENT_LATER_SET, MEMBER, "0"},

@@ -35,6 +35,7 @@ static bool may_read(const struct fixture *fixture, unsigned person, const char 
 static const char *good_body(enum event_kind kind, unsigned person)
 {
     if (kind == EVENT_ROOM_MARKED) return "+muted";
+    if (kind == EVENT_MANAGER_SET) return manager_body('+', person);
     for (const struct room_switch *one = room_switches; one->name != NULL; one++)
         if (kind == one->kind) return "yes";
     return event_kinds[kind].subject == SUBJECT_MEMBERS ? ONLY(person) : "hello";

@@ -9,6 +9,7 @@
 #include "base/words.h"
 #include "chat/all_accounts.h"
 #include "node/worker/web_thread.h"
+#include "pages/phrase.h"
 
 const struct field list_fields[] = {{.name = "after"}, {0}};
 
@@ -253,6 +254,11 @@ void list_audit(struct request_context *ctx, enum audit_list list, uint64_t befo
     web_thread_barrier(ctx->thread, on_barrier, reading);
 }
 
+static bool is_leaving(const struct audit_entry *entry)
+{
+    return entry->kind == EVENT_MEMBER_REMOVED && sender_id_equal(&entry->by, &entry->account);
+}
+
 /* The kind's sentence (chat/kinds.h), unless the subject's role or a detail calls for another. */
 static const char *find_sentence(const struct audit_entry *entry, bool is_bot)
 {
@@ -273,6 +279,7 @@ static const char *find_sentence(const struct audit_entry *entry, bool is_bot)
         return AUDIT_("%s made an invitation for an administrator");
     if (kind == EVENT_ROOM_RETENTION_SET && entry->retention_s == RETENTION_DEFAULT)
         return AUDIT_("%1$s set %2$s to keep messages as long as the chat");
+    if (is_leaving(entry)) return AUDIT_("%1$s left %2$s");
     if (entry->settings[0] != '\0') return AUDIT_("%1$s changed the shared settings: %2$s");
     return entry->client[0] != '\0' ? ways[entry->way] : event_kinds[kind].audit_words;
 }
@@ -297,22 +304,36 @@ static void add_detail(struct buf *out, const struct audit_entry *entry, uint8_t
         retention_add_words(out, entry->retention_s, language);
 }
 
+static void add_subjects(struct buf *out, const struct request_context *ctx,
+                         const struct audit_entry *entry, uint8_t language)
+{
+    struct id_list ids;
+    audit_subjects(&ids, &ctx->thread->projections, entry);
+    for (size_t i = 0; i < ids.count; i++) {
+        buf_add(out, phrase_separator(i, ids.count, language));
+        buf_add(out, list_login(ctx->accounts, &ids.ids[i], language));
+    }
+}
+
 /* The values are the sender, then the subject, the room and the detail, if the entry has them. */
-void list_add_sentence(struct buf *out, const struct accounts *accounts,
+void list_add_sentence(struct buf *out, const struct request_context *ctx,
                        const struct audit_entry *entry, uint8_t language)
 {
+    const struct accounts *accounts = ctx->accounts;
     const struct account *account = accounts_find(accounts, &entry->account);
     struct word values[4] = {WORD_TEXT(list_login(accounts, &entry->by, language))};
     size_t count = 1;
+    LOCAL_BUF(subjects, RESPONSE_MAX);
     LOCAL_BUF(room, RESPONSE_MAX);
     LOCAL_BUF(detail, RESPONSE_MAX);
     LOCAL_BUF(deed, RESPONSE_MAX);
     if (entry->room[0] != '\0') add_room(&room, entry, language);
     add_detail(&detail, entry, language);
-    struct slice subject = list_login(accounts, &entry->account, language);
+    add_subjects(&subjects, ctx, entry, language);
+    struct slice subject = buf_slice(&subjects);
     if (account == NULL)
         subject = slice_from(trc(language, "in place of a login", "a sender without an account"));
-    if (detail.len == 0 && event_kinds[entry->kind].subject != SUBJECT_ROOM)
+    if (detail.len == 0 && event_kinds[entry->kind].subject != SUBJECT_ROOM && !is_leaving(entry))
         values[count++] = WORD_TEXT(subject);
     if (room.len > 0) values[count++] = WORD_TEXT(buf_slice(&room));
     values[count++] = WORD_TEXT(buf_slice(&detail));

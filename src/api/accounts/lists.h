@@ -57,5 +57,5 @@ bool list_read_audit(const struct request_context *ctx, struct audit *audit);
 void list_audit(struct request_context *ctx, enum audit_list list, uint64_t before,
                 void (*on_read)(void *owner, const struct audit *audit), void *owner);
 /* Appends what happened as a sentence: "kari deactivated ola." */
-void list_add_sentence(struct buf *out, const struct accounts *accounts,
+void list_add_sentence(struct buf *out, const struct request_context *ctx,
                        const struct audit_entry *entry, uint8_t language);

@@ -260,7 +260,7 @@ static void on_audit(void *owner, const struct audit *audit)
     for (size_t i = 0; i < audit->count; i++) {
         const struct audit_entry *entry = &audit->entries[i];
         buf_reset(&text);
-        list_add_sentence(&text, ctx->accounts, entry, LANGUAGE_ENGLISH);
+        list_add_sentence(&text, ctx, entry, LANGUAGE_ENGLISH);
         json_open(body, NULL);
         json_add_u64(body, "number", entry->number);
         json_add_time(body, "at", entry->at_ms);

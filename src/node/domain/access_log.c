@@ -23,6 +23,7 @@ static const struct undone {
     const char *body_name; /* in the line; NULL leaves the body out */
 } undone[EVENT_KINDS] = {
     [EVENT_MEMBER_REMOVED] = {UNDONE_ALWAYS, "account"},
+    [EVENT_MANAGER_SET] = {UNDONE_ALWAYS, "manager"},
     [EVENT_ROOM_ARCHIVED] = {UNDONE_ALWAYS, "archived"},
     [EVENT_ROOM_ANNOUNCEMENT_SET] = {UNDONE_ALWAYS, "announcement"},
     [EVENT_ROLE_SET] = {UNDONE_ALWAYS, "role"},

@@ -65,17 +65,28 @@ struct stepping {
     struct event_reader *reader;
 };
 
+/* Logs one line for each subject of the audit log's entry. */
+static void log_entry(const struct stepping *stepping, uint64_t number)
+{
+    struct audit_entry entry;
+    struct id_list subjects;
+    if (audit_entry_read(&entry, stepping->reader, number) != 0) return;
+    audit_subjects(&subjects, &stepping->projector->step.projections, &entry);
+    for (size_t i = 0; i < subjects.count; i++) {
+        entry.account = subjects.ids[i];
+        access_log_entry(&entry);
+    }
+}
+
 static bool on_event(void *owner, const struct event *event, struct slice bytes)
 {
     const struct stepping *stepping = owner;
     struct projector *projector = stepping->projector;
     struct projections_msg *msg = projector->step.msg;
-    struct audit_entry entry;
     /* A new node does not log the whole history. */
     if (event->number > projector->known && audit_has(&projector->step.projections, event) &&
-        clock_wall_ms() - event->at_ms < DAY_IN_MS &&
-        audit_entry_read(&entry, stepping->reader, event->number) == 0)
-        access_log_entry(&entry);
+        clock_wall_ms() - event->at_ms < DAY_IN_MS)
+        log_entry(stepping, event->number);
     if (event->number > projector->known &&
         projections_may_notify(&projector->step.projections, event) &&
         clock_wall_ms() - event->at_ms < FRESH_MS)

@@ -534,7 +534,7 @@ static struct command complete(const struct principal *principal, const struct r
     if (submission->uploads != NULL) command.files = files;
     if (command.thread == 0) command.is_broadcast = false;
     /* Nobody is in a room before it is created. Only the node chooses the key for that. */
-    if (command.kind != EVENT_ROOM_CREATED)
+    if (command.kind != EVENT_ROOM_CREATED && !submission->is_from_outside)
         command.room = room == NULL ? slice_make(NULL, 0) : room_access_name(room);
     command.sender =
         principal->kind == PRINCIPAL_ACCOUNT ? slice_make(NULL, 0) : principal_name(principal);

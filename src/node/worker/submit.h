@@ -40,6 +40,9 @@ struct submission {
     struct command command;
     const struct json *uploads; /* a message's member "files", which replaces command.files */
     bool has_id;                /* otherwise it gets a new one, or that of its first file */
+    /* The node has chosen the room's key, and the principal need not see that room. The chat's
+     * rules still apply. */
+    bool is_from_outside;
     enum command_source source;
     uint8_t language; /* of an error with values */
     /* May be NULL. The command has its room's key, and is only valid during the call. */

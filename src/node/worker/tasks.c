@@ -195,10 +195,21 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     send_next(run);
 }
 
+static void plan_again(struct run *run)
+{
+    struct task *task = run->task;
+    memset(task->steps, 0, sizeof task->steps);
+    task->steps_count = run->steps_done = 0;
+    take_tables(run);
+    (void)task_plan(task);
+}
+
 static void send_next(void *owner)
 {
     struct run *run = owner;
     struct task *task = run->task;
+    if (task->outcome.status == 0 && task->work_left > 0 && run->steps_done == task->steps_count)
+        plan_again(run);
     if (task->outcome.status != 0 || task->is_unconfirmed || run->steps_done == task->steps_count) {
         if (task->outcome.status == 0 && task->action->is_projected)
             web_thread_await_projections(run->thread, on_projected, run);
@@ -220,6 +231,7 @@ static void send_next(void *owner)
                                                 .about = step->about,
                                                 .text = step->body.text,
                                                 .files = step->files},
+                                    .is_from_outside = step->is_from_outside,
                                     .on_outcome = on_outcome,
                                     .owner = run};
     if (is_account_kind(step->kind)) {
@@ -230,6 +242,8 @@ static void send_next(void *owner)
         sender_id_of_api(&submission.command.account, slice_of(OPERATOR_NAME));
     struct principal sender = task->actor;
     if (step->is_by_operator) sender = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    if (step->is_by_subject)
+        sender = principal_of(accounts_find(run->thread->accounts, &task->account));
     submit(run->thread, &sender, NULL, &submission);
 }
 

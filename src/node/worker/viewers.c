@@ -627,15 +627,17 @@ const struct live_host *viewers_host(const struct viewers *viewers)
 
 /* ---- changes of access, and mentions ---- */
 
-/* The members of a private room may post its announcements once its creator is gone. */
-static bool depends_on_creator(const struct viewers *viewers, const struct viewer *viewer,
-                               const struct id_list *changed)
+/* The members of a private room may post its announcements once its creator is gone, unless another
+ * account is its manager. */
+static bool depends_on_managers(const struct viewers *viewers, const struct viewer *viewer,
+                                const struct id_list *changed)
 {
     struct slice room = route_room(viewer->live->route);
     const struct room_card *card =
         room_is_private(room) ? room_access_card(viewer->access, viewers->thread->catalog) : NULL;
     return card != NULL && card->state.is_announcement &&
-           id_list_has(changed, &card->state.creator);
+           (id_list_has(changed, &card->state.creator) ||
+            room_has_lost_creator(viewers->thread->accounts, card));
 }
 
 void viewers_check(struct viewers *viewers, const struct id_list *changed)
@@ -647,7 +649,7 @@ void viewers_check(struct viewers *viewers, const struct id_list *changed)
         const struct principal *principal = &viewer->live->session->principal;
         bool lists_members = viewer->live->route->panel == PANEL_MEMBERS;
         if (changed != NULL && !id_list_has(changed, &principal->id) && !lists_members &&
-            !depends_on_creator(viewers, viewer, changed) &&
+            !depends_on_managers(viewers, viewer, changed) &&
             !person_is_shown(viewer->live, changed))
             continue;
         struct slice room =

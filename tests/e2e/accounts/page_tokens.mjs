@@ -130,6 +130,18 @@ describe('the tokens of a page', () => {
       }
     });
 
+    test('it appoints no manager (S-4)', limit, async () => {
+      await addPerson(cluster, 'deputy');
+      await must(node, 'POST /api/rooms', kari, { name: 'plans', members: ['deputy'] });
+      const page = await pageOf('kari', '/plans/members');
+      for (const cookie of ['', page.cookie]) {
+        const view = await View.join(page, { socket: await join(page, { cookie }) });
+        await view.submit('set_manager', { login: 'deputy', manager: 'true' });
+        const { members } = await must(node, 'GET /api/rooms/plans/members', kari);
+        assert.equal(members[0].manager, cookie !== '');
+      }
+    });
+
     test('a page of any age resumes within 15 minutes of its connection', limit, async () => {
       const page = await pageOf('kari');
       let socket = await join(page, { cookie: page.cookie }),

@@ -386,6 +386,8 @@ describe('a cluster answers as described', () => {
 
     await operator('POST /api/invitations', 201, { body: { role: 'member', uses: 2, expires_in: 7_776_000 } });
     await operator('POST /api/bots', 201, { body: { name: 'alerts', read: true } });
+    await operator('POST /api/accounts/{login}/role', 200, { body: { role: 'guest' } });
+    await operator('DELETE /api/accounts/{login}/rooms', 200);
     await operator('POST /api/accounts/{login}/role', 200, { body: { role: 'member' } });
     await operator('POST /api/accounts/{login}/reset', 201);
     for (const list of ['accounts', 'invitations', 'bots', 'audit', 'sign-in-rule']) await operator(`GET /api/${list}`, 200);

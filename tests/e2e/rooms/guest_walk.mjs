@@ -63,6 +63,7 @@ const namingEvents = [
   'direct',
   'add_members',
   'remove_member',
+  'set_manager',
 ].map(event => `view ${event}`);
 
 // Further inputs for all routes, each with a path at which it shows something to the control.

@@ -152,6 +152,19 @@ test('the members of a private room get the box when its creator leaves', limit,
   await tab.say('Ours');
 });
 
+test('a manager appoints and dismisses another under Members', limit, async () => {
+  await must(node, 'POST /api/rooms', ola, { name: 'deputies', members: ['per'] });
+  await tab.open(`${node.url}/deputies/members`);
+  for (const [name, becomes] of [
+    ['Make Per a manager', shown],
+    ['Dismiss Per as manager', hidden],
+  ]) {
+    await page.getByRole('button', { name }).click();
+    await page.locator('dialog button', { hasText: 'manager' }).click();
+    await becomes('#members-list [data-login=per] .role:text-is("manager")');
+  }
+});
+
 test('a waiting message and a draft outlast the switch', limit, async () => {
   await create('late', ['ola']);
   await tab.open(`${node.url}/late`);
