@@ -1813,6 +1813,12 @@ paths:
                 name: {type: string}
                 read: {type: boolean, default: false, description: It may also read the rooms}
                 app: {type: boolean, default: false, description: It is a Slack app. It may read and gets `environment`}
+                guest:
+                  type: boolean
+                  default: false
+                  description: |
+                    It reaches only its own rooms and their people. Needs data format 6. Without
+                    this, the name of a present or former guest bot gets 409 `guest_bot`
       responses: *secret
   /api/bots/{name}:
     parameters: [{name: name, in: path, required: true, schema: {type: string}, example: alerts}]
@@ -2301,7 +2307,7 @@ components:
             pause_set, quiet_days_set,
             room_announcement_set, room_group_set, later_set, later_due,
             guest_created, guest_invited, guest_role_set, codes_guessed, settings_named,
-            app_lease_set, language_set, manager_set]
+            app_lease_set, language_set, manager_set, guest_bot_created]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2432,6 +2438,7 @@ components:
               name: *text
               created_at: *time
               read: {type: boolean, description: It may read in a cluster with accounts}
+              guest: {type: boolean, enum: [true], description: It is a guest bot}
               needs_token:
                 type: boolean
                 enum: [true]

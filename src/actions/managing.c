@@ -273,7 +273,9 @@ static void plan_add_bot(struct task *task)
         return;
     }
     if (!take_bot(task)) return;
-    task_add(task, EVENT_ACCOUNT_CREATED)->body = (struct account_body){
+    enum event_kind kind =
+        params_flag(&task->params, "guest") ? EVENT_GUEST_BOT_CREATED : EVENT_ACCOUNT_CREATED;
+    task_add(task, kind)->body = (struct account_body){
         .role = ROLE_BOT, .created_ms = in_seconds(task, 0), .text = slice_from(task->name)};
     bool may_read = is_app || params_flag(&task->params, "read");
     bot_token_make(token, may_read);
@@ -345,7 +347,8 @@ const struct action action_remove_picture = {.access = ACTION_ADMIN,
                                              .plan = plan_remove_picture};
 const struct action action_add_bot = {
     .access = ACTION_ADMIN,
-    .fields = FIELDS({.name = "name"}, {"read", .type = FIELD_FLAG}, {"app", .type = FIELD_FLAG}),
+    .fields = FIELDS({.name = "name"}, {"read", .type = FIELD_FLAG}, {"app", .type = FIELD_FLAG},
+                     {"guest", .type = FIELD_FLAG}),
     .needs_accounts = true,
     .plan = plan_add_bot};
 const struct action action_remove_bot = {

@@ -28,6 +28,7 @@ void bots_respond_list(struct request_context *ctx, const char *member)
         json_open(body, NULL);
         json_add_text(body, "name", slice_from(bot->login));
         json_add_time(body, "created_at", bot->created_ms);
+        if (account_is_guest(bot)) json_add_bool(body, "guest", true);
         if (bot->credentials_count == 0) json_add_bool(body, "needs_token", true);
         buf_add_char(body, '}');
     }

@@ -159,6 +159,7 @@ static bool find_bot(const struct auth_request *request, struct slice token, str
     error->problem = unknown_or_ahead(request, has_length && bot_token_is(token));
     if (bot == NULL) return false;
     caller->principal = principal_named(PRINCIPAL_BOT, slice_from(bot->login));
+    caller->principal.is_guest = account_is_guest(bot);
     caller->credential = credential_ref_of(bot, account_first(bot, CREDENTIAL_TOKEN));
     return true;
 }

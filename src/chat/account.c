@@ -250,6 +250,7 @@ static void create(struct account *account, const struct event *event,
     if (event->kind == EVENT_ACCOUNTS_ENABLED) account->role = ROLE_OPERATOR;
     if (body->role == ROLE_GUEST && account->is_admitted) account->waiting_number = event->number;
     if (body->role != ROLE_BOT) return;
+    if (event->kind == EVENT_GUEST_BOT_CREATED) account->guest_bot_number = event->number;
     account->created_ms = body->created_ms;
     set_text(account->login, sizeof account->login, body->text);
 }

@@ -190,6 +190,7 @@ struct account {
     int64_t guessed_ms;                       /* when it last had too many wrong codes, or 0 */
     uint64_t lease_number;                    /* of the last app_lease_set, or 0 */
     struct app_lease lease;
+    uint64_t guest_bot_number; /* of the last guest_bot_created; 0 = it is not a guest bot */
 
     uint64_t language_number;                    /* of the last language_set, or 0 */
     char language[LANGUAGE_TAG_MAX + 1];         /* the person's choice; empty = automatic */
@@ -222,9 +223,10 @@ static inline bool account_is_person(const struct account *account)
     return account != NULL && role_is_of_person(account->role);
 }
 
+/* Do the rules for guests hold for this person or bot? */
 static inline bool account_is_guest(const struct account *account)
 {
-    return account != NULL && account->role == ROLE_GUEST;
+    return account != NULL && (account->role == ROLE_GUEST || account->guest_bot_number != 0);
 }
 
 static inline bool account_is_bot(const struct account *account)

@@ -92,6 +92,9 @@ static enum chat_rejection judge_new_bot(const struct judging *judging)
     const struct account *bot = judging->account;
     if (judging->is_own) return CHAT_FORBIDDEN;
     if (bot != NULL && bot->role != ROLE_BOT) return CHAT_BOT_EXISTS;
+    /* Adding a bot again replaces its token, and the new one goes to the same outsider. */
+    if (account_is_guest(bot) && judging->command->kind != EVENT_GUEST_BOT_CREATED)
+        return CHAT_BOT_IS_GUEST;
     /* A bot from an import has no token, and gets one by being added again. */
     if (bot != NULL && bot->is_active) return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
     size_t most = judging->command->format >= FORMAT_HIGHER_LIMITS ? BOTS_ACTIVE_MAX : BOTS_MAX;

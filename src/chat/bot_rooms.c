@@ -261,7 +261,7 @@ static void take_event(struct bot_rooms *rooms, const struct event *event)
     enum event_kind kind = event->kind;
     const struct name *key = find_name(rooms, event->room);
     struct room *room = key == NULL ? NULL : key->room;
-    if (kind == EVENT_ACCOUNT_CREATED) take_account(rooms, event);
+    if (general_kind(kind) == EVENT_ACCOUNT_CREATED) take_account(rooms, event);
     if (room == NULL && (kind == EVENT_MESSAGE_SENT || kind == EVENT_ROOM_CREATED))
         room = add_room(rooms, event);
     if (room == NULL) return;
@@ -392,7 +392,7 @@ enum bot_choice bot_rooms_choose(struct bot_rooms *rooms, struct bot_query *quer
     query->number = rooms->number;
     claims.bot = find_bot(rooms, &query->bot);
     if (claims.bot == NULL) claims.bot = &unknown;
-    claims.public = find_name(rooms, buf_slice(&name));
+    if (!query->is_public_hidden) claims.public = find_name(rooms, buf_slice(&name));
     claims.public_since = claims.public == NULL ? NEVER : claims.public->since;
     find_private(&claims, title);
     enum bot_choice choice = claims.private_since < claims.public_since && !query->is_public

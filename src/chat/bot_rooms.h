@@ -29,7 +29,8 @@ enum bot_choice {
 struct bot_query {
     struct sender_id bot;
     struct slice name;
-    bool is_public; /* the bot says that it means a public room */
+    bool is_public;        /* the bot says that it means a public room */
+    bool is_public_hidden; /* the bot cannot see a public room of this name, so none counts */
     /* ---- the result ---- */
     struct room_id room; /* for BOT_CHOICE_PRIVATE */
     bool has_written;    /* the bot has written to the chosen room since that has this name */

@@ -357,6 +357,10 @@ static const struct body guest_invitation_body = {
            {NUMBER(credential.uses_left, INVITATION_USES_MAX), .least = 1},
            {GUEST(credential.role)}),
     .makes = CREDENTIAL_INVITATION};
+static const struct body guest_bot_body = {
+    FIELDS({CHOICE(role, role_names, ROLE_BOT), .least = ROLE_BOT}, {TIME(created_ms)},
+           {LINE(text, BOT_NAME_MAX)}),
+    NEWEST(guest_bot_number)};
 
 /* Other kinds that account.c applies with code of their own. */
 static const struct body empty_body = {NO_FIELDS};
@@ -388,6 +392,7 @@ static const struct body subscription_body = {
     static_assert((audit) == LOGS_NEVER || sizeof(words) > 1, type " needs words for the log"); \
     static_assert((format) < FORMAT_PROPERTIES || (subject) != SUBJECT_ACCOUNT ||               \
                       (name) == EVENT_GUEST_CREATED || (name) == EVENT_GUEST_ROLE_SET ||        \
+                      (name) == EVENT_GUEST_BOT_CREATED ||                                      \
                       ((flags) & (KIND_ERASABLE | KIND_OF_TEAM)) != 0,                          \
                   type " needs KIND_ERASABLE, or it would outlive its account");
 /* NOLINTNEXTLINE(misc-redundant-expression): the rows have the constants that are compared */

@@ -24,7 +24,7 @@ struct principal { /* who reads or writes; all zero is the public */
     uint8_t name_len; /* 0 = it has no name yet, and cannot write */
     char name[NAME_MAX_BYTES];
     char login[LOGIN_MAX + 1]; /* only PRINCIPAL_ACCOUNT */
-    bool is_admin, is_guest;   /* only PRINCIPAL_ACCOUNT; the read checks ask the table instead */
+    bool is_admin, is_guest;   /* of its account; the read checks ask the table instead */
 };
 
 struct restrictions { /* the settings chat.create_rooms and chat.mention_all; 0 = all members may */

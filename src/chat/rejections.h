@@ -128,7 +128,9 @@
     X(CHAT_GUEST_NEEDS_MANAGER, 403, "not_manager",                                                \
       N_("Only a manager of this room can add a guest."))                                          \
     X(CHAT_MANAGER_INVALID, 422, "invalid_manager",                                                \
-      N_("Guests, bots and deactivated people cannot manage a room."))
+      N_("Guests, bots and deactivated people cannot manage a room."))                             \
+    X(CHAT_BOT_IS_GUEST, 409, "guest_bot",                                                         \
+      N_("This name belongs to a guest bot. Add it as a guest again, or choose another name."))
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -65,14 +65,12 @@ bool room_lets_post(const struct accounts *accounts, const struct room_card *car
 }
 
 static bool adds_role(const struct accounts *accounts, const struct command *command,
-                      enum role role)
+                      bool (*has_role)(const struct account *))
 {
     struct id_list people;
     if (command->kind != EVENT_MEMBERS_ADDED || !id_list_read(&people, command->text)) return false;
-    for (size_t i = 0; i < people.count; i++) {
-        const struct account *account = accounts_find(accounts, &people.ids[i]);
-        if (account != NULL && account->role == role) return true;
-    }
+    for (size_t i = 0; i < people.count; i++)
+        if (has_role(accounts_find(accounts, &people.ids[i]))) return true;
     return false;
 }
 
@@ -92,7 +90,7 @@ static bool is_restricted(const struct accounts *accounts, const struct room_car
 {
     if (!card->state.is_announcement) return false;
     if (command->kind == EVENT_MESSAGE_SENT) return command->thread == 0 || command->is_broadcast;
-    if (adds_role(accounts, command, ROLE_BOT)) return true;
+    if (adds_role(accounts, command, account_is_bot)) return true;
     return command->kind == EVENT_MESSAGE_PINNED || command->kind == EVENT_ROOM_DESCRIBED;
 }
 
@@ -105,7 +103,8 @@ bool room_needs_admin(const struct accounts *accounts, const struct room_card *c
                            id_list_read(&people, command->text) &&
                            !sender_id_equal(&people.ids[0], &command->sender_id);
     return (removes_another || event_kinds[command->kind].author == BY_MANAGER ||
-            is_restricted(accounts, card, command) || adds_role(accounts, command, ROLE_GUEST)) &&
+            is_restricted(accounts, card, command) ||
+            adds_role(accounts, command, account_is_guest)) &&
            !is_managed_by_member(accounts, card, &command->sender_id);
 }
 
@@ -290,7 +289,7 @@ static enum chat_rejection judge_management(const struct judging *judging)
     bool has_people = event_kinds[kind].subject == SUBJECT_MEMBERS &&
                       id_list_read(&people, judging->command->text);
     bool is_manager = room_is_managed_by(accounts, card, judging->sender);
-    if (!is_manager && adds_role(accounts, judging->command, ROLE_GUEST))
+    if (!is_manager && adds_role(accounts, judging->command, account_is_guest))
         return CHAT_GUEST_NEEDS_MANAGER;
     if (has_people && kind == EVENT_MEMBERS_ADDED)
         return judge_joiners(judging, &people, &card->id);

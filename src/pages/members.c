@@ -83,7 +83,9 @@ static struct member_row row_of(const struct account *account, const struct room
         /* Translators: a badge of the member who created the room. */
         row.badge = tr(live->locale.language, "creator");
     if (account->role == ROLE_BOT) row.badge = tr(live->locale.language, "bot");
-    if (account_is_guest(account)) row.badge = tr(live->locale.language, "Guest");
+    if (account_is_guest(account))
+        row.badge =
+            tr(live->locale.language, person_label(page_accounts(live->host), &account->id));
     if (!account->is_active) row.badge = tr(live->locale.language, "deactivated");
     if (!account->is_active) return row;
     row.person = row.login;

@@ -15,7 +15,7 @@ enum { TEXT_MAX = 1024, MINUTE_MS = 60 * 1000 };
 const char *person_label(const struct accounts *accounts, const struct sender_id *id)
 {
     const struct account *account = accounts_find(accounts, id);
-    if (account_is_bot(account)) return N_("Bot");
+    if (account_is_bot(account)) return account_is_guest(account) ? N_("Guest bot") : N_("Bot");
     return account_is_guest(account) ? N_("Guest") : NULL;
 }
 

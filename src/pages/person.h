@@ -25,7 +25,7 @@ struct own_menu { /* the template's fields for the menu at the reader's name: as
     bool is_by_proxy;         /* only the proxy can sign the reader out */
 };
 
-/* Returns the label beside a sender's name: "Bot", "Guest" or NULL. The caller translates it. */
+/* Returns the label beside a sender's name, such as "Bot", or NULL. The caller translates it. */
 const char *person_label(const struct accounts *accounts, const struct sender_id *id);
 /* Is it an active guest who has no room, apart from direct conversations? */
 bool person_awaits_room(const struct account *account);

@@ -60,7 +60,7 @@ static void take_change(const struct projecting *p)
 void project_bots(struct projecting *p)
 {
     struct account_body body;
-    if (p->event->kind != EVENT_ACCOUNT_CREATED) return;
+    if (general_kind(p->event->kind) != EVENT_ACCOUNT_CREATED) return;
     if (!account_body_read(&body, p->event->kind, p->event->body) || body.role != ROLE_BOT) return;
     tree_open(&p->tables[TABLE_BOTS], &(struct bot_row){short_id(&p->event->account)});
     add_milestone(p);

@@ -11,7 +11,7 @@ struct room_settings_page {
     struct slice title, path, members, typed_name, kept, webhook;
     const char *sign, *about, *keep_help;
     bool takes_bots, may_manage, chooses_default, chooses_group, may_delete;
-    bool needs_member, has_bots, is_name_taken;
+    bool needs_member, has_bots, has_guests, is_name_taken;
     struct room_state state;
     struct form_choice *keeps;
     size_t keeps_count;
@@ -72,6 +72,7 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
 {
     const struct accounts *accounts = page->ctx->accounts;
     bool is_private = room_is_private(card->key);
+    view->has_guests = accounts_count_guests(accounts, &card->id) > 0;
     view->needs_member = is_private || card->state.is_announcement;
     const struct account *me = principal_reader(accounts, &page->ctx->caller.principal);
     for (size_t place = 0; is_private && place < accounts_count(accounts);)

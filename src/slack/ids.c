@@ -3,6 +3,7 @@
 #include "base/ascii.h"
 #include "base/text.h"
 #include "chat/all_accounts.h"
+#include "chat/permissions.h"
 
 void slack_add_hex_id(struct buf *out, char letter, const void *bytes, size_t size)
 {
@@ -21,7 +22,8 @@ bool slack_read_hex_id(struct slice id, const char *letters, void *bytes, size_t
 }
 
 /* An id with hex is an imported one if the export came from another Live Tea. */
-const struct account *slack_find_user(const struct accounts *accounts, struct slice id)
+const struct account *slack_find_user(const struct accounts *accounts, const struct account *reader,
+                                      struct slice id)
 {
     struct sender_id sender;
     bool has_hex = slack_read_hex_id(id, "UB", &sender, sizeof sender);
@@ -29,7 +31,8 @@ const struct account *slack_find_user(const struct accounts *accounts, struct sl
     if (account == NULL) account = accounts_find_slack(accounts, id);
     sender_id_of_bot(&sender, id);
     if (account == NULL) account = accounts_find(accounts, &sender);
-    return account != NULL ? account : accounts_find_login(accounts, id);
+    if (account == NULL) account = accounts_find_login(accounts, id);
+    return reader_sees_person(reader, account) ? account : NULL;
 }
 
 void slack_add_user_id(struct buf *out, enum slack_id_style style, const struct accounts *accounts,

@@ -21,8 +21,10 @@ void slack_add_hex_id(struct buf *out, char letter, const void *bytes, size_t si
 /* Reads such an id. Returns false unless it has this size, and begins with one of `letters`. */
 bool slack_read_hex_id(struct slice id, const char *letters, void *bytes, size_t size);
 
-/* Finds an account, active or not, by an id of any style or by its login. Else returns NULL. */
-const struct account *slack_find_user(const struct accounts *accounts, struct slice id);
+/* Finds an account, active or not, by an id of any style or by its login. Returns NULL if
+ * there is none that the reader sees. */
+const struct account *slack_find_user(const struct accounts *accounts, const struct account *reader,
+                                      struct slice id);
 /* Appends the id, also for a sender without an account. */
 void slack_add_user_id(struct buf *out, enum slack_id_style style, const struct accounts *accounts,
                        const struct sender_id *id);

@@ -108,11 +108,13 @@ static bool begin_reference(const struct slack_writer *writer, struct buf *out,
                             const struct part *part)
 {
     const struct account *account = part->person;
+    const struct account *reader = accounts_find(writer->accounts, &writer->reader);
     const struct room_card *card =
-        part->kind == PART_ROOM ? catalog_find_for(writer->catalog, NULL, slice_skip(part->text, 1))
-                                : NULL;
+        part->kind == PART_ROOM
+            ? catalog_find_for(writer->catalog, reader, slice_skip(part->text, 1))
+            : NULL;
     if (part->kind == PART_PERSON && !accounts_enabled(writer->accounts))
-        account = slack_find_user(writer->accounts, part_name(part));
+        account = slack_find_user(writer->accounts, reader, part_name(part));
     if (account != NULL) {
         buf_add(out, slice_of("<@"));
         slack_add_user_id(out, writer->style, writer->accounts, &account->id);

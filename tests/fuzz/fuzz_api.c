@@ -478,9 +478,9 @@ static void find_user(struct slice id)
     LOCAL_BUF(ours, HEX_ID_LEN);
     memset(&event.account, 0xab, sizeof event.account);
     accounts_apply(&accounts, &event);
-    const struct account *found = slack_find_user(accounts, id);
+    const struct account *found = slack_find_user(accounts, NULL, id);
     if (found != NULL) slack_add_user_id(&ours, SLACK_FOR_APPS, accounts, &found->id);
-    FUZZ_HOLDS(found == NULL || slack_find_user(accounts, buf_slice(&ours)) == found);
+    FUZZ_HOLDS(found == NULL || slack_find_user(accounts, NULL, buf_slice(&ours)) == found);
     accounts_unref(accounts);
 }
 

@@ -52,6 +52,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_ROLE_SET, ADMIN, ""},
                  {EVENT_GUEST_ROLE_SET, ADMIN, ""},
                  {EVENT_GUEST_INVITED, ADMIN, ""},
+                 {EVENT_GUEST_BOT_CREATED, ADMIN, ""},
                  {EVENT_GUEST_CREATED, MEMBER, ""},
                  {EVENT_INVITATION_MADE, ADMIN, ""},
                  {EVENT_RESET_LINK_MADE, ADMIN, ""},

@@ -29,11 +29,17 @@ static bool is_like_an_id(struct slice channel, const char *first_letters)
     return has_digit || channel.len == HEX_ID_LEN || slice_is(channel, "USLACKBOT");
 }
 
-static bool is_person(const struct accounts *accounts, struct slice channel)
+static const struct account *bot_of(const struct request_context *ctx)
+{
+    return principal_reader(ctx->accounts, &ctx->caller.principal);
+}
+
+static bool is_person(const struct request_context *ctx, struct slice channel)
 {
     return slice_starts(channel, slice_of("@")) || slice_starts(channel, slice_of("<@")) ||
-           accounts_find_slack(accounts, channel) != NULL ||
-           (is_like_an_id(channel, of_people) && slack_find_user(accounts, channel) != NULL);
+           reader_sees_person(bot_of(ctx), accounts_find_slack(ctx->accounts, channel)) ||
+           (is_like_an_id(channel, of_people) &&
+            slack_find_user(ctx->accounts, bot_of(ctx), channel) != NULL);
 }
 
 static bool has_slack_ids(const struct catalog *catalog)
@@ -121,10 +127,18 @@ static enum channel_result rename_first(struct buf *key, struct request_context 
     return CHANNEL_UNDECIDED;
 }
 
+static bool is_public_hidden(const struct request_context *ctx, struct slice name)
+{
+    LOCAL_BUF(normal, ROOM_MAX);
+    if (!room_name_add(&normal, name)) return false;
+    const struct room_card *card = catalog_find(ctx->catalog, buf_slice(&normal));
+    return !reader_sees_room(bot_of(ctx), card == NULL ? buf_slice(&normal) : card->key);
+}
+
 /* Another node may have made a room a moment ago, or added the bot to one. So only a name that the
  * bot has written to is decided without waiting for all events. */
-static enum channel_result find_by_name(struct buf *key, struct request_context *ctx,
-                                        struct slice name, enum channel_use use)
+static enum channel_result choose_by_name(struct buf *key, struct request_context *ctx,
+                                          struct slice name, enum channel_use use)
 {
     struct bot_query query = {.bot = ctx->caller.principal.id, .name = name};
     query.is_public = slice_take(&query.name, CHANNEL_PUBLIC);
@@ -136,6 +150,7 @@ static enum channel_result find_by_name(struct buf *key, struct request_context 
         bool is_sure = result == CHANNEL_FOUND || has_all;
         return is_sure || (!has_accounts && use == CHANNEL_TO_CREATE) ? result : CHANNEL_UNDECIDED;
     }
+    query.is_public_hidden = is_public_hidden(ctx, query.name);
     enum bot_choice choice = bot_rooms_choose(ctx->thread->bot_rooms, &query);
     has_all &= query.number >= ctx->awaited;
     bool is_chosen = choice == BOT_CHOICE_PUBLIC || choice == BOT_CHOICE_PRIVATE;
@@ -151,6 +166,14 @@ static enum channel_result find_by_name(struct buf *key, struct request_context 
     if (use == CHANNEL_TO_CHANGE && take_room(key, ctx, query.name, use) == CHANNEL_FOUND)
         return CHANNEL_FOUND;
     return choice == BOT_CHOICE_AMBIGUOUS ? CHANNEL_AMBIGUOUS : CHANNEL_CLOSED;
+}
+
+static enum channel_result find_by_name(struct buf *key, struct request_context *ctx,
+                                        struct slice name, enum channel_use use)
+{
+    enum channel_result result = choose_by_name(key, ctx, name, use);
+    bool has_failed = result != CHANNEL_FOUND && result != CHANNEL_UNDECIDED;
+    return has_failed && account_is_guest(bot_of(ctx)) ? CHANNEL_UNSEEN : result;
 }
 
 void slack_channel_warn(struct request_context *ctx, struct slice name, bool needs_public)
@@ -180,7 +203,7 @@ enum channel_result slack_channel_find(struct buf *key, struct request_context *
                                        struct slice channel, enum channel_use use)
 {
     channel = slice_trim(channel);
-    if (is_person(ctx->accounts, channel)) return CHANNEL_PERSON;
+    if (is_person(ctx, channel)) return CHANNEL_PERSON;
     bool may_be_person = is_like_an_id(channel, of_people);
     (void)slice_take(&channel, "#");
     /* An id comes before a name, so that a room which is named like it gets no messages. */
@@ -205,23 +228,24 @@ enum channel_result slack_channel_find(struct buf *key, struct request_context *
         has_slack_ids(ctx->catalog))
         return CHANNEL_CLOSED;
     /* DEPLOYS2024 looks like an id. */
-    return may_be_person && is_no_room ? CHANNEL_PERSON : result;
+    return may_be_person && (is_no_room || result == CHANNEL_UNSEEN) ? CHANNEL_PERSON : result;
 }
 
 /* Takes "@login", an id, and "<@ID|label>". */
-static const struct account *find_person(const struct accounts *accounts, struct slice channel)
+static const struct account *find_person(const struct request_context *ctx, struct slice channel)
 {
     LOCAL_BUF(login, LOGIN_MAX + 1);
     if (slice_take(&channel, "<@")) channel = slice_cut(&channel, '>');
-    if (!slice_take(&channel, "@")) return slack_find_user(accounts, slice_cut(&channel, '|'));
+    if (!slice_take(&channel, "@"))
+        return slack_find_user(ctx->accounts, bot_of(ctx), slice_cut(&channel, '|'));
     if (channel.len <= LOGIN_MAX && text_is_ascii(channel)) text_fold(&login, channel);
-    return accounts_find_login(accounts, buf_slice(&login));
+    return accounts_find_exact(ctx->accounts, bot_of(ctx), buf_slice(&login));
 }
 
 enum channel_result slack_channel_direct(struct buf *key, struct request_context *ctx,
                                          struct slice channel, struct post *post)
 {
-    const struct account *person = find_person(ctx->accounts, slice_trim(channel));
+    const struct account *person = find_person(ctx, slice_trim(channel));
     struct id_list people = {.count = 1, .ids = {ctx->caller.principal.id}};
     struct room_id id;
     LOCAL_BUF(known, ROOM_MAX);
@@ -245,8 +269,7 @@ enum channel_result slack_channel_check(struct request_context *ctx, struct slic
                                         struct slice room)
 {
     channel = slice_trim(channel);
-    if (!is_like_an_id(channel, of_people) && !is_person(ctx->accounts, channel))
-        return CHANNEL_FOUND;
+    if (!is_like_an_id(channel, of_people) && !is_person(ctx, channel)) return CHANNEL_FOUND;
     LOCAL_BUF(key, ROOM_MAX);
     bool is_room = room_key_add(&key, channel) && slice_equal(buf_slice(&key), room);
     buf_reset(&key);
@@ -272,6 +295,9 @@ const char *slack_channel_explain(enum channel_result result, struct slice chann
     if (result == CHANNEL_AMBIGUOUS)
         return "Two of the bot's rooms have this name. Use the address in the private room's "
                "settings.";
+    if (result == CHANNEL_UNSEEN)
+        return "A guest bot reaches only the rooms that a manager has added it to. Use the address "
+               "in the room's settings.";
     if (result == CHANNEL_CLOSED)
         return "This may mean a private room that was renamed or deleted, or that the bot is not "
                "in. Use the address in the room's settings, or " CHANNEL_PUBLIC

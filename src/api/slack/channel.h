@@ -12,6 +12,7 @@ enum channel_result {
     CHANNEL_FOREIGN, /* the key of a private room that is missing, or that the bot is not in */
     CHANNEL_CLOSED,  /* it is or may have been a private room's, which the bot cannot write to */
     CHANNEL_AMBIGUOUS,
+    CHANNEL_UNSEEN, /* replaces the four above for a guest bot, which must not tell them apart */
     CHANNEL_PERSON,
     CHANNEL_NOBODY,   /* it names a person, but no active one */
     CHANNEL_UNDECIDED /* this node needs more events: see wait_for_events */

@@ -70,8 +70,9 @@ bool post_read(const struct post *post, uint64_t number, struct event *head)
 static bool add_user(void *owner, struct buf *out, struct slice id)
 {
     struct post *post = owner;
+    const struct account *bot = principal_reader(post->thread->accounts, &post->bot);
     const struct account *account =
-        post->lookups++ < LOOKUPS_MAX ? slack_find_user(post->thread->accounts, id) : NULL;
+        post->lookups++ < LOOKUPS_MAX ? slack_find_user(post->thread->accounts, bot, id) : NULL;
     if (account == NULL || account->login[0] == '\0') return false;
     buf_printf(out, "@%s", account->login);
     return true;
@@ -102,8 +103,9 @@ static bool may_be_group(void *owner, struct slice text)
 {
     struct post *post = owner;
     if (post->names++ >= LOOKUPS_MAX) return true;
-    size_t len = group_find(post->thread->catalog, NULL, text).len;
-    return len > 0 && !group_name_is_taken(post->thread->accounts, NULL, slice_first(text, len));
+    const struct account *bot = principal_reader(post->thread->accounts, &post->bot);
+    size_t len = group_find(post->thread->catalog, bot, text).len;
+    return len > 0 && !group_name_is_taken(post->thread->accounts, bot, slice_first(text, len));
 }
 
 /* Adds the name that the tool gives itself, unless readers see it anyway. */

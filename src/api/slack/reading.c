@@ -57,11 +57,13 @@ void slack_user_info(struct slack_call *call)
     struct slice id = call_text(call, "user");
     bool is_profile = strcmp(call->method, "users.profile.get") == 0;
     bool is_by_id = strcmp(call->method, "users.lookupByEmail") != 0;
+    const struct account *bot = principal_reader(writer.accounts, &call->post.bot);
     const struct account *account =
-        is_by_id ? slack_find_user(writer.accounts, id)
+        is_by_id ? slack_find_user(writer.accounts, bot, id)
                  : accounts_find_email(writer.accounts, call_text(call, "email"));
-    if (is_profile && id.len == 0) account = accounts_find(writer.accounts, &writer.reader);
-    if (account == NULL || account->role == ROLE_OPERATOR || (!is_by_id && !account->is_active)) {
+    if (is_profile && id.len == 0) account = bot;
+    if (account == NULL || !reader_sees_person(bot, account) || account->role == ROLE_OPERATOR ||
+        (!is_by_id && !account->is_active)) {
         call_fail(call, is_by_id ? "user_not_found" : "users_not_found", "There is no such user.");
         return;
     }

@@ -1,0 +1,133 @@
+// A guest bot's life: it is added, gets rooms, and stays a guest. rooms/guest_bot_walk.mjs tests
+// what it cannot find out.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { Cluster } from '../../lib/cluster.mjs';
+import { Site } from '../../lib/import_site.mjs';
+import { noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { outputOf } from '../../lib/requests.mjs';
+import { story } from '../../lib/story.mjs';
+import { Guest, addPerson, ask, enable, must, operate, startTeam } from '../../lib/team.mjs';
+import { deadline } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(90_000) };
+const step = story("a customer's tool gets a guest bot", limit);
+const old = programOf('0.5.0');
+let site, cluster, node, kari, ola, token;
+
+const hook = async (room, more) =>
+  (await ask(node, `POST /api/hooks/${room}/${token}`, null, { text: 'built', ...more })).status;
+const addGuestBot = () => site.cli('bots', 'add', 'builds', '--guest', '--read');
+
+async function assertNeedsFlag() {
+  await assert.rejects(site.cli('bots', 'add', 'builds'), /belongs to a guest bot/);
+  const { status, text } = await ask(node, 'POST /api/bots', cluster.token(), { name: 'builds' });
+  assert.match(`${status} ${text}`, /^409 .*"guest_bot"/);
+}
+
+/* Stops the node, and starts it with what `restore` or `import` makes of the file. */
+async function continueBy(command, file) {
+  await node.stop();
+  assert.match(site.run(['verify', '--data-dir', node.dataDir]).stdout, /All is well/);
+  node.dataDir = site.at(command);
+  const { status, stderr } = site.run([command, site.at(file), '--data-dir', node.dataDir]);
+  assert.equal(status, 0, stderr);
+  await node.start().ready();
+}
+
+before(async () => {
+  cluster = await startTeam();
+  site = await Site.open(null, cluster);
+  node = site.node;
+  kari = await addPerson(cluster, 'kari', { role: 'admin' });
+  ola = await addPerson(cluster, 'ola');
+  for (const name of ['acme', 'bolt']) await must(node, 'POST /api/rooms', kari, { name });
+}, limit);
+after(() => cluster?.down(), limit);
+
+step('it replaces an ordinary bot, and writes only where a manager has added it', async () => {
+  await site.cli('bots', 'add', 'builds');
+  await must(node, 'PUT /api/rooms/bolt/members/builds', ola);
+  await site.cli('bots', 'remove', 'builds');
+  token = await addGuestBot();
+  assert.equal(await hook('acme'), 404);
+  assert.equal((await ask(node, 'PUT /api/rooms/acme/members/builds', ola)).status, 403);
+  await must(node, 'PUT /api/rooms/acme/members/builds', kari);
+  for (const room of ['acme', 'public:acme']) assert.equal(await hook(room), 200, room);
+  for (const room of ['bolt', 'lobby', 'new']) assert.equal(await hook(room), 404, room);
+  await must(node, `POST /hooks/${token}`, null, { channel: '@kari', text: 'built' });
+  assert.equal((await must(node, 'GET /api/users.info?user=kari', token)).ok, true);
+  assert.equal(await hook('acme', { channel: 'U01234567' }), 404, 'it was meant for one person');
+});
+
+step("a hidden public room does not take its private room's name", async () => {
+  await must(node, 'POST /api/rooms', kari, { name: 'plans' });
+  const { room } = await must(node, 'POST /api/rooms', kari, {
+    name: 'plans',
+    private: true,
+    members: ['builds'],
+  });
+  assert.equal(await hook('plans'), 200);
+  assert.deepEqual(await site.texts(room, kari), ['built']);
+  assert.deepEqual(await site.texts('plans', kari), []);
+});
+
+step('the form makes one too, and lists, log and settings name guest bots', async () => {
+  const browser = await new Guest(node).signIn('kari');
+  await browser.open('/-/admin?show=bots');
+  await browser.post({ do: 'add-bot', name: 'plain' });
+  const { html } = await browser.post({ do: 'add-bot', name: 'ticked', guest: 'true' });
+  assert.match(html, /<b>builds<\/b> <span class="role">Guest bot<.*href="\/acme\/members"/s);
+  assert.match(await site.cli('bots', 'add', 'app', '--app', '--guest'), /SLACK_APP_TOKEN=/);
+  assert.match(
+    await site.cli('bots', '-o', 'table'),
+    /GUEST\nbuilds .* yes\nplain .* -\nticked .* yes\napp .* yes$/,
+  );
+  assert.match(JSON.stringify(await operate(cluster, 'GET /api/audit')), /guest_bot_created/);
+  assert.match((await browser.open('/-/rooms/acme')).html, /guest-bot-advice/);
+  assert.doesNotMatch((await browser.open('/-/rooms/bolt')).html, /guest-bot-advice/);
+  const body = { name: 'other', guest: true };
+  assert.equal((await ask(node, 'POST /api/cluster/programs', cluster.token(), body)).status, 400);
+});
+
+step('it stays a guest after a restart and a restore', async () => {
+  const reach = async () => [await hook('acme'), await hook('plans'), await hook('bolt')];
+  await node.stop();
+  await node.start().ready();
+  assert.deepEqual(await reach(), [200, 200, 404]);
+  await site.cli('backup', site.at('backup'));
+  await continueBy('restore', 'backup');
+  assert.deepEqual(await reach(), [200, 200, 404]);
+});
+
+step('it gets a new token only as a guest, also after an import', async () => {
+  await site.cli('bots', 'remove', 'builds');
+  await assertNeedsFlag();
+  await addGuestBot();
+  await site.cli('export', site.at('export'));
+  await continueBy('import', 'export');
+  assert.match(await site.cli('bots', '-o', 'table'), /livetea bots add builds --guest/);
+  await assertNeedsFlag();
+  token = await addGuestBot();
+  assert.equal(await hook('bolt'), 404);
+});
+
+test(
+  'before the upgrade is finished, --guest makes no bot',
+  { ...limit, skip: !old && noOldRelease },
+  async t => {
+    const older = await Cluster.prepare({ nodes: 1 });
+    const [one] = older.nodes;
+    t.after(() => older.down());
+    const add = () => outputOf(older.cli(['bots', 'add', 'builds', '--guest']));
+    await Object.assign(one, { program: old }).start().ready();
+    await enable(older);
+    await assert.rejects(add(), /"guest" is unknown/);
+    await one.stop();
+    await Object.assign(one, { program: undefined }).start().ready();
+    await assert.rejects(add(), /finish-upgrade/);
+    assert.deepEqual((await operate(older, 'GET /api/bots')).bots, []);
+    await older.finishUpgrade();
+    await add();
+  },
+);
