@@ -59,11 +59,57 @@ static void warn_of_guests(struct buf *question, const struct task *task,
                tr(task->language, "These guests will see each other, and all messages here."));
 }
 
+/* A token from before FORMAT_BOT_TALK has no recorded scope, so it may be one that reads. */
+static bool is_reading_bot(const struct account *account)
+{
+    if (!account_is_bot(account) || account_is_guest(account)) return false;
+    const struct credential *token = account_first(account, CREDENTIAL_TOKEN);
+    return token != NULL && token->scope != SCOPE_WRITE;
+}
+
+/* A guest can ask such a bot about other rooms, whichever of the two joins last. Returns false if
+ * it has failed the task, because only a manager may add the bot. */
+static bool warn_of_bots(struct buf *question, struct task *task, const struct room_card *card,
+                         const struct id_list *people)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    const struct account *reader = task_reader(task), *account;
+    struct id_list bots = {.count = 0};
+    bool has_guest = false, adds_guest = false, adds_bot = false;
+    if (account_is_guest(reader) || (card != NULL && card_is_direct(card))) return true;
+    for (size_t place = 0; (account = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
+        bool is_present = card != NULL && account_membership(account, &card->id) != NULL;
+        if (!account->is_active || !(is_present || id_list_has(people, &account->id))) continue;
+        if (account_is_guest(account)) {
+            has_guest = true;
+            adds_guest |= !is_present;
+        } else if (is_reading_bot(account)) {
+            (void)id_list_put(&bots, &account->id);
+            adds_bot |= !is_present;
+        }
+    }
+    if (!has_guest || !(adds_guest || adds_bot)) return true;
+    if (card != NULL && !room_is_managed_by(accounts, card, reader)) {
+        if (adds_guest) return true; /* the chat refuses */
+        return task_fail(
+            task, 403, chat_rejection_code(CHAT_NOT_MANAGER), "members",
+            N_("This room has guests, so only its managers can add a bot that reads."));
+    }
+    add_warning(question, task,
+                /* Translators: %s names one bot or several. */
+                tr(task->language,
+                   "Through these bots, the guests here may learn about all public "
+                   "rooms and all people: %s. A guest bot reads only its own rooms."),
+                &bots);
+    return true;
+}
+
 void ask_first(struct task *task, const struct room_card *card, const struct id_list *people)
 {
     if (!task->is_from_page) return;
     LOCAL_BUF(question, QUESTION_MAX);
     warn_of_guests(&question, task, card, people);
+    if (!warn_of_bots(&question, task, card, people)) return;
     if (question.len == 0 || slice_equal(buf_slice(&question), task_field(task, "agreed"))) return;
     task->summary = arena_keep(&task->texts, buf_slice(&question));
     task->is_unconfirmed = true;

@@ -9,5 +9,6 @@
 
 #define AGREED_FIELD "agreed", .is_form_only = true
 
-/* `people` are about to join the room. `card` is NULL for a new room or conversation. */
+/* `people` are about to join the room. `card` is NULL for a new room or conversation. Fails the
+ * task if the question is one that only a manager may answer. */
 void ask_first(struct task *task, const struct room_card *card, const struct id_list *people);

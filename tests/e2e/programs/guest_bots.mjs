@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster } from '../../lib/cluster.mjs';
+import { attribute, tags } from '../../lib/html.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
@@ -88,6 +89,38 @@ step('the form makes one too, and lists, log and settings name guest bots', asyn
   assert.doesNotMatch((await browser.open('/-/rooms/bolt')).html, /guest-bot-advice/);
   const body = { name: 'other', guest: true };
   assert.equal((await ask(node, 'POST /api/cluster/programs', cluster.token(), body)).status, 400);
+});
+
+step('on pages, only a warned manager brings guests and a reading bot together', async () => {
+  await addPerson(cluster, 'gina', { role: 'guest' });
+  await site.cli('bots', 'add', 'helper', '--app');
+  for (const [name, member] of Object.entries({ desk: 'gina', lab: 'helper' }))
+    await must(node, 'POST /api/rooms', kari, { name, members: ['ola', member] });
+  const manager = await new Guest(node).signIn('kari');
+  const member = await new Guest(node).signIn('ola');
+  const has = async (room, login) =>
+    (await ask(node, `GET /api/rooms/${room}/members`, kari)).text.includes(`"${login}"`);
+  async function add(browser, room, people, more) {
+    await browser.open(`/${room}/members`);
+    browser.page.path = `/-/rooms/${room}`; // the form's action
+    return browser.post({ do: 'add', people, ...more });
+  }
+
+  for (const [room, login] of Object.entries({ desk: 'helper', lab: 'gina' })) {
+    const buttons = tags((await add(manager, room, login)).html, 'button');
+    assert.equal(await has(room, login), false);
+    const yes = buttons.find(tag => attribute(tag, 'name') === 'agreed');
+    const agreed = attribute(yes, 'value');
+    assert.match(agreed, /all public rooms.*@helper/);
+    assert.equal((await add(member, room, login, { agreed })).status, 403);
+    assert.match(member.error, login === 'helper' ? /can add a bot that reads/ : /add a guest/);
+    assert.equal(await has(room, login), false);
+    await add(manager, room, login, { agreed });
+    assert.equal(await has(room, login), true);
+  }
+  await add(member, 'desk', 'plain');
+  assert.equal(await has('desk', 'plain'), true, 'it cannot read');
+  await must(node, 'PUT /api/rooms/acme/members/helper', ola);
 });
 
 step('it stays a guest after a restart and a restore', async () => {
