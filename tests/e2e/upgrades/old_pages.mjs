@@ -4,13 +4,14 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { releases } from '../../../scripts/releases.mjs';
 import { Browser } from '../../lib/browser.mjs';
-import { Cluster } from '../../lib/cluster.mjs';
+import { Cluster, run } from '../../lib/cluster.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(60_000) };
 
+const [version] = /\d+\.\d+\.\d+/.exec((await run(['--version'])).out);
 const earlier = ['0.5.0', '0.4.0', '0.3.0', '0.2.0'];
 assert.ok(earlier.includes(releases.at(-2)), 'the ordinary run needs one of the two newest releases');
 
@@ -120,7 +121,8 @@ for (const release of earlier) describe(`beside release ${release}`, () => {
     await tab.page.close();
   });
 
-  test('a page of the old release offers to reload on a new node, and keeps its room and draft', { ...limit, skip }, async () => {
+  // A build has the version of the last release until the next one is made.
+  if (release !== version) test('a page of the old release offers to reload on a new node, and keeps its room and draft', { ...limit, skip }, async () => {
     const [one] = cluster.nodes;
     const tab = await visit(one, 'outdated');
     const offer = tab.page.getByRole('button', { name: 'Reload' });
