@@ -220,6 +220,14 @@ async function keepsTeam(t, format, has) {
   const [imported] = (await mustAsk(node, 'GET /api/conversations.history?channel=C024BE91L', bot)).messages.slice(-1);
   assert.deepEqual([imported.user, imported.reactions[0].name], ['U024BE7LH', 'approved']);
   assert.match(await outputOf(cluster.cli(['accounts', 'invite', '--imported'])), /^nils\t.*\tnils@tea\.example$/m);
+  if (formatsFrom(6).includes(format)) await keepsCustomers(cluster, node);
+}
+
+async function keepsCustomers(cluster, node) {
+  await mustAsk(node, 'POST /api/rooms/board/messages', await signIn(node, 'mia'), { text: 'from a manager' });
+  assert.equal((await ask(node, 'POST /api/bots', cluster.token(), { name: 'acme-builds' })).value.error, 'guest_bot');
+  assert.equal((await ask(node, 'POST /api/direct', await signIn(node, 'agnes'), { with: ['gus'] })).status, 404);
+  assert.match(await outputOf(cluster.cli(['config', 'get', 'accounts.newcomers'])), /^guest$/m);
 }
 
 // The fixture's checkpoint may be of an earlier version.
