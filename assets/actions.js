@@ -42,7 +42,8 @@ export class Actions {
     });
   }
 
-  static get room() { return `/${location.pathname.split("/")[1]}`; }
+  /** The room's present path. The page's address may have an earlier name. */
+  static get room() { return document.getElementById("log")?.dataset.room ?? `/${location.pathname.split("/")[1]}`; }
   static get haveThreads() { return !!document.querySelector("[data-threads]"); }
   // Translators: verbs, on a message's button.
   static get replyName() { return Actions.haveThreads ? tr("Reply in thread") : tr("Reply"); }

@@ -33,6 +33,7 @@ export class Directory {
       path: row.getAttribute("href") ?? "",
       name: (row.querySelector(".name bdi") ?? row.querySelector(".name"))?.textContent ?? "",
       isDirect: !!row.querySelector(".face, .i-user, .i-users"),
+      mark: row.querySelector(".bot")?.textContent ?? "",
       face: Directory.faceIn(row),
       isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
       isFolded: getComputedStyle(row.closest("li") ?? row).display === "none",
@@ -49,7 +50,7 @@ export class Directory {
     return copy.outerHTML;
   }
 
-  /** @returns {(Entry & {isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */
+  /** @returns {(Entry & {mark?: string, isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */
   get rooms() { return [...Directory.listed, ...this.found.rooms ?? []]; }
 
   /** An open cluster has no list of people, so there they are those who are here or wrote lately.

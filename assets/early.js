@@ -132,7 +132,9 @@ export class Early {
    * for. Without a box, the focus returns to where it was. */
   release() {
     const { room, isThread, isHeld, isEmpty, boxes } = this, box = boxes[1].area ? boxes[1] : boxes[0];
-    const isThere = decodeURI(box.room ?? "") === decodeURI(room);
+    // The box knows a renamed room by its first name, and links have the present one.
+    const paths = [box.room, document.getElementById("log")?.dataset.room];
+    const isThere = paths.some(path => decodeURI(path ?? "") === decodeURI(room));
     const area = document.getElementById("reply") ?? document.getElementById("panel-log") ?? document.querySelector("textarea#compose");
     if (!room || !box.area) this.drop();
     else this.drop(this.take(isThere && isThread === box.isThread), box);

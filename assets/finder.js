@@ -79,10 +79,10 @@ export class Finder {
   places(text) {
     const { directory } = this, wanted = Options.fold(text.replace(/^[#@]/, ""));
     const rooms = directory.rooms.filter(({ isDirect }) => text[0] !== (isDirect ? "#" : "@"))
-      .map(({ name, path, face, isDirect, isUnread, isOpen }) => ({
+      .map(({ name, path, face, mark, isDirect, isUnread, isOpen }) => ({
         value: path, label: name, face, isOpen, isUnread,
         // Translators: beside a room that has unread messages.
-        detail: isUnread && !isOpen ? tr("unread") : "",
+        detail: [mark, isUnread && !isOpen && tr("unread")].filter(Boolean).join(" · "),
         icon: isDirect ? "i-user" : path[1] === "~" ? "i-lock" : "i-hash" }));
     const people = text[0] === "#" ? [] : directory.people.filter(({ login }) => login)
       .map(one => ({ ...Options.person(one), value: one.path }));

@@ -17,6 +17,7 @@ addStyle(style);
 const { make } = Options;
 const PRIVATE = tr("This message is private. Only people who can read it here will see it there.");
 const GUESTS = tr("Guests will see this message only if they are in the room that it comes from.");
+const NAMED = tr("But the link shows everybody the name of that room.");
 const COPIED = tr("Everybody there will be able to read the text. Files are not copied.");
 
 /** Returns the quote of a public message if the line consists only of its link. A quote of such a
@@ -58,7 +59,8 @@ export class Forward {
       {},
       direct(make("blockquote", { className: "excerpt" }, text), Lines.text(line)),
     );
-    if (new URL(this.link).pathname.startsWith("/~")) this.warn(PRIVATE);
+    this.isPrivate = new URL(this.link).pathname.startsWith("/~");
+    if (this.isPrivate) this.warn(PRIVATE);
     /** @type {{closed?: string[], with_guests?: string[]}} paths of rooms */
     this.rooms = {};
     this.loading = finder.directory.request("destinations", {}).then(rooms => {
@@ -103,7 +105,7 @@ export class Forward {
       if (finding !== this.finding) return;
       this.finding = undefined;
       if (this.rooms.with_guests?.length || finder.directory.people.some(one => one.guest))
-        this.warn(GUESTS);
+        this.warn(`${GUESTS} ${NAMED}`);
       options.show(this.places(text), true);
       if (!options.chosen)
         this.refusal.textContent = tr("Nothing with that name was found where you can post.");
@@ -128,7 +130,9 @@ export class Forward {
       this.refusal.textContent = tr("This message has been removed.");
       return;
     }
-    const text = this.copy.checked ? `${quoted(line, this.sender)}\n${this.link}` : this.link;
+    // A copy is for outsiders, and the link of a public room would tell them its name.
+    const source = this.isPrivate ? `\n${this.link}` : "";
+    const text = this.copy.checked ? quoted(line, this.sender) + source : this.link;
     this.dialog.close();
     this.box.addLines(new URL(choice.value, location.href).pathname, text);
     this.box.settle(); // that room may be the open one

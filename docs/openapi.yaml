@@ -684,7 +684,8 @@ paths:
         fewer than `limit`. If its last line has `"more":true`, continue at once after that number.
 
         Messages have the text that was first sent. Later changes are events of their own, which
-        `kinds` adds.
+        `kinds` adds. A guest gets only present texts and reactions (http-api.md), and 503 while
+        this node's disk lacks the event that added them to a room.
       security: [{}, {administrator: []}]
       parameters:
         - &feedAfter

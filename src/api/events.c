@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "chat/event_json.h"
 #include "node/worker/history.h"
+#include "store/guest_feed.h"
 
 enum {
     EVENTS_BYTES_MAX = 2 * 1024 * 1024, /* of one response; the client then asks for what follows */
@@ -29,23 +30,16 @@ struct history { /* a request for /api/events */
     struct event_reader *reader; /* during a read */
     uint64_t seen;               /* number of the last event that was read */
     uint64_t end;                /* number of the last event that the next read may take */
+    uint64_t awaited;            /* number of the event that wait_for_store last waited for, or 0 */
     uint32_t count;              /* lines in `body` */
     size_t step;                 /* events in the last read */
     bool has_more; /* the response is full, and another event of these kinds follows */
-    bool is_for_guest;
     int status;
 };
 
 static bool is_full(const struct history *history)
 {
     return history->count == history->query.limit || history->body.len >= EVENTS_BYTES_MAX;
-}
-
-/* A deleted room may have had the same key, and people whom the new room's guests must not know. */
-static bool is_of_deleted_room(const struct request_context *ctx, const struct event *event)
-{
-    const struct room_card *card = context_card(ctx, event->room);
-    return card == NULL || event->number <= card->state.deleted_number;
 }
 
 static bool on_history_event(void *owner, const struct event *event, struct slice bytes)
@@ -60,7 +54,6 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
         (ctx->caller.principal.kind == PRINCIPAL_OPERATOR && api_query_has_all_kinds(query));
     (void)bytes;
     if (!is_export && !is_published_kind(event->kind)) return true;
-    if (history->is_for_guest && is_of_deleted_room(ctx, event)) return true;
     struct event shown = *event;
     struct bot_feed own = {&ctx->caller.principal, ctx->accounts, ctx->catalog, history->reader,
                            query->has_replies};
@@ -70,12 +63,17 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
         is_wanted = true;
     if (query->room_len > 0 && !slice_equal(event->room, slice_make(query->room, query->room_len)))
         is_wanted = false;
-    history->has_more = is_wanted && is_full(history);
+    if (!is_wanted) return true;
+    int status = guest_feed_redact(history->reader, ctx->accounts, &ctx->caller.principal, &shown);
+    if (status == ERR_NOT_FOUND) return true;
+    history->status = status;
+    if (status != 0) return false;
+    /* The present text may no longer mention the bot. */
+    if (ctx->route == ROUTE_MY_EVENTS && !bot_feed_concerns(&own, &shown)) return true;
+    history->has_more = is_full(history);
     if (history->has_more) return false;
-    if (is_wanted) {
-        event_json_add_line(&history->body, &shown, is_export ? NULL : ctx->accounts);
-        history->count++;
-    }
+    event_json_add_line(&history->body, &shown, is_export ? NULL : ctx->accounts);
+    history->count++;
     return true;
 }
 
@@ -89,10 +87,12 @@ static void read_history(void *owner, struct event_reader *reader, int status)
                         .on_event = on_history_event,
                         .owner = history};
     history->reader = reader;
+    history->status = 0;
     if (status == 0) status = event_reader_feed(reader, &history->ctx->caller.principal, &feed);
+    if (history->status != 0) feed.next--; /* on_history_event has failed at that event */
     history->step = (size_t)(feed.next - 1 - history->seen);
     history->seen = feed.next - 1;
-    history->status = status == ERR_NOT_FOUND ? 0 : status;
+    if (status != 0 && status != ERR_NOT_FOUND) history->status = status;
 }
 
 static void respond(struct history *history, struct outcome outcome)
@@ -127,8 +127,6 @@ static void start_read(struct history *history)
 {
     struct request_context *ctx = history->ctx;
     context_update(ctx);
-    history->is_for_guest =
-        account_is_guest(principal_reader(ctx->accounts, &ctx->caller.principal));
     history->end = readable_end(history);
     if (background_read(ctx->thread->background, context_ip(ctx), read_history, on_history_read,
                         history) != 0)
@@ -157,6 +155,18 @@ static void wait_for_history(void *owner)
         background_await(thread->background, history->seen + 1, ms, wait_for_history, history);
 }
 
+/* The caller is a guest who has just been added to a room. */
+static void wait_for_store(struct history *history)
+{
+    struct web_thread *thread = history->ctx->thread;
+    if (history_stored(thread) < history->awaited) {
+        respond(history, history_outdated(ERR_BUSY));
+        return;
+    }
+    history->awaited = web_thread_known(thread);
+    history_await(thread, history->awaited, HISTORY_STORE_MAX_MS, wait_for_history, history);
+}
+
 static void on_history_read(void *owner)
 {
     struct history *history = owner;
@@ -171,7 +181,9 @@ static void on_history_read(void *owner)
     /* A bot must leave a stranded node even if it does not wait. */
     uint32_t wait_ms = ctx->route == ROUTE_MY_EVENTS ? API_WAIT_MAX_MS : history->query.wait_ms;
     bool goes_on = !history->has_more && ctx->conn != NULL;
-    if (history->status != 0)
+    if (history->status == ERR_BUSY)
+        wait_for_store(history);
+    else if (history->status != 0)
         respond(history, history_unreadable());
     else if (goes_on && !is_at_end)
         start_read(history);

@@ -93,6 +93,8 @@ void messages_respond(struct request_context *ctx, const struct api_query *query
     struct history_asker asker = messages_asker(ctx, query->is_single ? on_single : on_list);
     /* No message is below 1 either, and 0 would mean no bound. */
     uint64_t before = query->has_before && query->before == 0 ? 1 : query->before;
+    /* A deleted room may have had the same key, and writers whom a guest must not know. */
+    bool is_guest = account_is_guest(principal_reader(ctx->accounts, &ctx->caller.principal));
     history_read(
         ctx->thread,
         &(struct history_query){.room = ctx->room,
@@ -102,7 +104,7 @@ void messages_respond(struct request_context *ctx, const struct api_query *query
                                 .is_upwards = query->has_after,
                                 .thread = query->thread,
                                 .is_pinned = query->is_pinned,
-                                .includes_gone = query->is_single,
+                                .includes_gone = query->is_single && !is_guest,
                                 .at_least = query->is_single ? query->after + 1 : query->thread,
                                 .wait_ms = query->wait_ms},
         &asker);

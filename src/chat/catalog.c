@@ -246,6 +246,12 @@ const struct room_card *catalog_find(const struct catalog *catalog, struct slice
     return card != NULL && room_is_private(card->key) == room_is_private(name) ? card : NULL;
 }
 
+struct slice catalog_link_name(const struct catalog *catalog, struct slice key)
+{
+    const struct room_card *card = room_is_private(key) ? NULL : catalog_find(catalog, key);
+    return card == NULL ? key : card->name;
+}
+
 const struct room_card *catalog_next_after(const struct catalog *catalog, size_t *place,
                                            uint64_t version)
 {

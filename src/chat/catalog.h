@@ -1,8 +1,8 @@
 /* The table of all rooms of a cluster with accounts, for threads that do not have the chat.
  *
  * Names and states are exact: the chat updates the table with each event that changes them. Counts
- * and last messages may be a second old. Functions that take a reader (permissions.h) treat the
- * rooms that are hidden from that reader as missing.
+ * and last messages may be a second old, but an edit or a removal shows at once. Functions that
+ * take a reader (permissions.h) treat the rooms that are hidden from that reader as missing.
  *
  * Like the table of accounts it is counted, and immutable once another thread has it. NULL is an
  * empty table. Pure.
@@ -49,6 +49,8 @@ uint64_t catalog_version(const struct catalog *catalog);
 
 /* Checks no access, so the id must have passed the check, as a membership's has. */
 const struct room_card *catalog_find_id(const struct catalog *catalog, const struct room_id *id);
+/* The room's name in links: a public room's present name, or else the key. Checks no access. */
+struct slice catalog_link_name(const struct catalog *catalog, struct slice key);
 /* Finds a room by its key or one of its aliases, or returns NULL. */
 const struct room_card *catalog_find_for(const struct catalog *catalog,
                                          const struct account *reader, struct slice name);

@@ -335,7 +335,7 @@ static void fill_head(struct belonging_view *view, const struct live *live, stru
     const struct room_shared *shared = live->topic->shared;
     LOCAL_BUF(text, MARKUP_MAX);
     buf_add(&text, slice_of("/-/search?in="));
-    text_escape_url(&text, route_room(live->route));
+    text_escape_url(&text, page_link_name(live, route_room(live->route)));
     view->search = arena_keep(arena, buf_slice(&text));
     buf_add(&text, slice_of("&q=has:file"));
     view->files = arena_move(arena, &text);

@@ -165,7 +165,10 @@ static struct shared *make(const struct bodies *bodies, const struct event *even
                            struct buf *scratch)
 {
     buf_reset(scratch);
-    add_body(scratch, event, has_head, bodies);
+    struct event linked = *event; /* its links get the room's present name */
+    if (bodies != NULL && bodies->catalog != NULL)
+        linked.room = catalog_link_name(*bodies->catalog, event->room);
+    add_body(scratch, &linked, has_head, bodies);
     struct shared *markup = shared_copy(buf_slice(scratch));
     buf_reset(scratch);
     return markup;

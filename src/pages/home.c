@@ -30,7 +30,7 @@ struct home_room {
     struct html when;
     struct slice sender, last; /* the last message; or no sender, and the description */
     struct html face;
-    const char *sign, *kind; /* only with accounts: see struct my_room */
+    const char *sign, *kind, *label; /* only with accounts: see struct my_room */
 };
 
 struct home_section {
@@ -298,7 +298,8 @@ static struct home_room own_room(const struct my_room *from, bool is_unread,
                              .mark = from->classes,
                              .face = from->face,
                              .sign = from->sign,
-                             .kind = from->kind};
+                             .kind = from->kind,
+                             .label = from->label};
     struct room_key key = room_key_of_id(&card->id);
     /* Somebody who has never opened a room learns more from its description. */
     bool is_new = !is_unread && card->state.description.len > 0 && reader_position(live, &key) == 0;
@@ -313,8 +314,11 @@ static struct home_room own_room(const struct my_room *from, bool is_unread,
     last.language = live->locale.language;
     markup_preview(&text, &last, page_accounts(live->host));
     file_names_add_summary(&text, card->last_files, last.language);
-    room.last = arena_keep(arena, buf_slice(&text));
-    room.sender = shown_name(card_last_author(card, page_accounts(live->host)), last.language);
+    room.last = arena_move(arena, &text);
+    const struct accounts *accounts = page_accounts(live->host);
+    phrase_add_sender(&text, card_last_author(card, accounts),
+                      accounts_find(accounts, &card->last_sender_id), last.language);
+    room.sender = arena_move(arena, &text);
     return room;
 }
 

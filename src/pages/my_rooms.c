@@ -32,6 +32,18 @@ static const struct account *find_partner(const struct live *live, struct slice 
                          &ids[sender_id_equal(ids, &live->session->principal.id)]);
 }
 
+static const char *guest_label(const struct live *live, struct slice people)
+{
+    const struct sender_id *ids = (const void *)people.at;
+    size_t count = people.len / sizeof *ids;
+    for (size_t i = 0; i < count; i++) {
+        if (sender_id_equal(&ids[i], &live->session->principal.id)) continue;
+        if (account_is_guest(accounts_find(page_accounts(live->host), &ids[i])))
+            return tr(live->locale.language, count == 2 ? N_("Guest") : N_("has guests"));
+    }
+    return NULL;
+}
+
 void my_room_describe(struct my_room *room, const struct live *live, const struct room_card *card,
                       struct arena *arena)
 {
@@ -50,6 +62,7 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
     room->sign = card->state.people.len > sizeof(struct sender_id) ? "sign icon i-users"
                                                                    : "sign icon i-user";
     room->kind = "";
+    room->label = guest_label(live, card->state.people);
     room->partner = find_partner(live, card->state.people);
     if (room->partner == NULL) return;
     buf_reset(&title);

@@ -27,6 +27,7 @@ struct my_room {
     struct html face;              /* in that icon, if the room is a conversation with one person */
     const struct account *partner; /* that person, or NULL */
     const char *kind;              /* for screen readers */
+    const char *label;             /* marks a conversation with a guest, or is NULL */
     unsigned section;
     bool is_older; /* a conversation that only the home page lists */
 };

@@ -6,6 +6,7 @@
 #include "chat/file_names.h"
 #include "chat/marker.h"
 #include "pages/markup.h"
+#include "pages/phrase.h"
 #include "pages/say.h"
 #include "pages/sidebar.h"
 #include "pages/unread.h"
@@ -17,6 +18,7 @@ struct notice {
     uint64_t number;
     uint64_t reminder; /* number of the later_due, or 0 */
     struct slice room, sender;
+    struct sender_id sender_id; /* zeros if it is unknown */
     struct wording wording;
     struct slice preview; /* is shown if the wording is empty; it has no marks */
     struct slice files;   /* the list that is shown if both are empty */
@@ -71,9 +73,12 @@ static void tell(const struct live *live, const struct notice *notice)
     buf_add_char(&json, '{');
     json_add_u64(&json, "number", notice->number);
     if (notice->reminder != 0) json_add_u64(&json, "reminder", notice->reminder);
-    side_add_path(&part, notice->room);
+    side_add_path(&part, page_link_name(live, notice->room));
     json_add_text(&json, "room", buf_slice(&part));
-    json_add_text(&json, "sender", shown_name(notice->sender, live->locale.language));
+    buf_reset(&part);
+    phrase_add_sender(&part, notice->sender, accounts_find(accounts, &notice->sender_id),
+                      live->locale.language);
+    json_add_text(&json, "sender", buf_slice(&part));
     buf_reset(&part);
     add_text(&part, live, notice);
     json_add_text(&json, "text", buf_slice(&part));
@@ -95,6 +100,7 @@ static void tell_event(const struct live *live, const struct event *event, struc
     tell(live, &(struct notice){.number = is_message(event) ? event->number : event->about,
                                 .room = event->room,
                                 .sender = accounts_author(page_accounts(live->host), event).name,
+                                .sender_id = event->sender_id,
                                 .reminder = reminder,
                                 .wording = wording,
                                 .files = event->files});
@@ -173,6 +179,7 @@ static void tell_card(const struct live *live, const struct room_card *card)
     tell(live, &(struct notice){.number = card->last_number,
                                 .room = card->key,
                                 .sender = card_last_author(card, page_accounts(live->host)),
+                                .sender_id = card->last_sender_id,
                                 .wording = card->last,
                                 .files = card->last_files,
                                 .is_ordinary = true});

@@ -29,7 +29,7 @@ void page_act(struct live_event *event, const struct deed *deed)
     if (gives_rights && may_give_access(event->live, deed->room) &&
         page_socket_of(event->channel)->is_provisional) {
         LOCAL_BUF(path, HTTP_LINE_MAX);
-        side_add_path(&path, deed->room);
+        side_add_path(&path, page_link_name(event->live, deed->room));
         buf_add(&path, slice_of("/members"));
         live_redirect(event->live, buf_slice(&path));
         return;
@@ -72,6 +72,11 @@ void page_new_id(const struct live *live, struct command_id *id)
 const struct room_card *page_card(const struct live *live, struct slice name)
 {
     return catalog_find_for(page_catalog(live->host), page_account(live), name);
+}
+
+struct slice page_link_name(const struct live *live, struct slice key)
+{
+    return catalog_link_name(page_catalog(live->host), key);
 }
 
 static struct room_access *access_to(const struct live *live, struct slice room)

@@ -200,6 +200,8 @@ const struct catalog *page_catalog(const struct live_host *host);
 const struct account *page_account(const struct live *live);
 /* Finds a room that the reader may read, or returns NULL. */
 const struct room_card *page_card(const struct live *live, struct slice name);
+/* catalog_link_name, for a room that the reader may read. */
+struct slice page_link_name(const struct live *live, struct slice key);
 /* Returns live->route->hint the first time the page is shown; later CHAT_ACCEPTED, although the
  * address stays the same. */
 int page_hint(const struct live *live);

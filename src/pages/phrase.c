@@ -1,5 +1,8 @@
 #include "pages/phrase.h"
 
+#include "chat/account.h"
+#include "chat/stand_ins.h"
+
 enum { COUNTED_MAX = 1024 };
 
 struct slice phrase_separator(size_t place, size_t count, uint8_t language)
@@ -21,4 +24,12 @@ struct slice phrase_counted(struct arena *arena, const char *sentence, uint64_t 
     LOCAL_BUF(text, COUNTED_MAX);
     words_text(&text, sentence, WORD_NUMBER(number));
     return arena_move(arena, &text);
+}
+
+void phrase_add_sender(struct buf *out, struct slice name, const struct account *account,
+                       uint8_t language)
+{
+    /* Translators: %s is the name of somebody from outside the team, of any gender. */
+    const char *sentence = account_is_guest(account) ? tr(language, "%s (guest)") : "%s";
+    words_text(out, sentence, WORD_NAME(shown_name(name, language)));
 }

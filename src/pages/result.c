@@ -33,7 +33,7 @@ static void describe(struct result *result, struct live *live, const struct even
     buf_add(&text, slice_of("result-"));
     buf_add_u64(&text, message->number);
     result->id = arena_move(arena, &text);
-    additions_add_address(&text, message->room, message->number);
+    additions_add_address(&text, page_link_name(live, message->room), message->number);
     result->path = arena_move(arena, &text);
     result->sender =
         arena_keep(arena, shown_name(accounts_author(page_accounts(live->host), message).name,
@@ -59,7 +59,9 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
         struct wording wording = changes_wording(&changes, &message.event);
         wording.language = live->locale.language;
         excerpt_add(&html, &wording, page_accounts(live->host), search);
-        attachments_add_brief(&html, &message.event, search);
+        struct event linked = message.event;
+        linked.room = page_link_name(live, linked.room);
+        attachments_add_brief(&html, &linked, search);
         if (html.overflowed) buf_reset(&html);
         *result = (struct result){.text.text = arena_move(arena, &html), .classes = ""};
         describe(result, live, &message.event, arena);
@@ -72,13 +74,15 @@ bool result_make(struct result *result, struct live *live, uint64_t number,
 
 enum { QUOTED_MAX = 300 }; /* bytes of a text */
 
-/* A link may have any name that a public room has had. */
+/* A link may have any name that a public room has had. A guest is not told those between the first,
+ * which is its key, and the present one. */
 static void add_paths(struct buf *out, const struct live *live, struct slice key)
 {
     const struct room_card *card = page_card(live, key);
     side_add_path(out, key);
     if (card == NULL || room_is_private(key)) return;
-    for (struct slice names = card->state.names; names.len > 0;) {
+    struct slice names = account_is_guest(page_account(live)) ? card->name : card->state.names;
+    while (names.len > 0) {
         buf_add_char(out, ' ');
         side_add_path(out, slice_cut(&names, ' '));
     }

@@ -10,6 +10,20 @@
 
 enum { KEPT_MAX = 2 * TRANSLATED_MAX(32), LINES_AT_FIRST = PAGE_MESSAGES + 14 };
 
+/* Makes the paths of the panels from the room's present name. Returns the room's own path. */
+static struct slice make_paths(struct room_shared *shared)
+{
+    struct slice key = shared->room;
+    LOCAL_BUF(path, sizeof shared->members_bytes);
+    side_add_path(&path, room_is_private(key) ? key : room_state_name(&shared->state, key));
+    snprintf(shared->path_bytes, sizeof shared->path_bytes, "%.*s/pins", (int)path.len, path.at);
+    snprintf(shared->members_bytes, sizeof shared->members_bytes, "%.*s/members", (int)path.len,
+             path.at);
+    shared->pins_path = slice_from(shared->path_bytes);
+    if (shared->members_path.len > 0) shared->members_path = slice_from(shared->members_bytes);
+    return slice_first(shared->pins_path, path.len);
+}
+
 void *room_shared_new(const struct shared_options *options)
 {
     struct room_shared *shared = mem_new(sizeof *shared);
@@ -21,17 +35,7 @@ void *room_shared_new(const struct shared_options *options)
     shared->ui_title = options->ui_title;
     shared->locale = options->locale;
     shared->bodies = options->bodies;
-    LOCAL_BUF(path, sizeof shared->members_bytes);
-    side_add_path(&path, shared->room);
-    size_t path_len = path.len;
-    buf_add(&path, slice_of("/pins"));
-    memcpy(shared->path_bytes, path.at, path.len);
-    shared->pins_path = slice_make(shared->path_bytes, path.len);
-    buf_truncate(&path, path_len);
-    buf_add(&path, slice_of("/members"));
-    memcpy(shared->members_bytes, path.at, path.len);
-    sidebar_init(&shared->sidebar, slice_first(shared->pins_path, path_len), shared->room,
-                 options->locale.language);
+    sidebar_init(&shared->sidebar, make_paths(shared), shared->room, options->locale.language);
     buf_init(&shared->kept_text, KEPT_MAX);
     buf_init(&shared->notes_text, LINE_HTML_MAX);
     buf_init(&shared->scratch, LINE_HTML_MAX);
@@ -130,6 +134,7 @@ void room_shared_set_state(void *shared_at, struct shared *state)
     shared->state = room_state_read(shared_slice_or_empty(state));
     arena_drop(&shared->topic_text);
     shared->topic = markup_directed(shared->state.description, &shared->topic_text);
+    shared->sidebar.path = make_paths(shared);
     shared->pins = room_state_pins(&shared->state);
     update_about(shared);
     update_notes(shared);

@@ -114,7 +114,8 @@ static void fill_scopes(struct search_page *view, const struct search_model *mod
     else
         view->is_everywhere = slice_of("true");
     for (size_t i = 0; model->search.room.len == 0 && i < view->rows_count; i++)
-        add_scope(view, model->visitor.live, view->rows[i].key);
+        add_scope(view, model->visitor.live,
+                  page_link_name(model->visitor.live, view->rows[i].key));
 }
 
 static void fill_rows(struct search_page *view, const struct search_model *model, uint8_t language)

@@ -67,7 +67,7 @@ static void add_row(struct threads_page *view, struct live *live,
     if (!result_make(&row->last, live, summary->newest, NULL, arena)) return;
     row->has_first = result_make(&row->first, live, summary->thread, NULL, arena);
     LOCAL_BUF(path, HTTP_LINE_MAX);
-    thread_marks_add_address(&path, row->last.key, summary->thread);
+    thread_marks_add_address(&path, page_link_name(live, row->last.key), summary->thread);
     row->path = arena_keep(arena, buf_slice(&path));
     /* Translators: the number of unread replies in a thread. */
     const char *unread = trn(live->locale.language, "%s new", "%s new", summary->unread);

@@ -82,7 +82,7 @@ static void post_rooms(struct request_context *ctx, const struct params *params)
         buf_add(&path, slice_of("/-/rooms?q="));
         text_escape_url(&path, typed);
     } else if (room != NULL) {
-        side_add_path(&path, room_access_name(room));
+        side_add_path(&path, catalog_link_name(ctx->catalog, room_access_name(room)));
     } else if (room_name_is_reserved(typed)) {
         buf_add(&path, slice_of("/?e=reserved_room"));
     } else {
@@ -96,7 +96,11 @@ static void on_posted(void *owner, const struct command *command, const struct o
 {
     struct request_context *ctx = owner;
     LOCAL_BUF(path, HTTP_BODY_MAX);
-    side_add_path(&path, command->room);
+    const struct room_card *card = context_card(ctx, command->room);
+    if (card != NULL)
+        buf_add(&path, card->path);
+    else
+        side_add_path(&path, command->room);
     if (command->thread != 0) buf_printf(&path, "/thread/%" PRIu64, command->thread);
     if (outcome->status != 0) buf_printf(&path, "?e=%s", outcome->code);
     site_redirect(ctx, buf_slice(&path));

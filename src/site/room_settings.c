@@ -146,7 +146,8 @@ static bool on_success(struct form_page *page)
     }
     const struct room_card *card = context_card(page->ctx, task->room);
     if (task->action == &action_follow) {
-        thread_marks_add_address(&page->text, task->room, task->first.number);
+        thread_marks_add_address(&page->text, catalog_link_name(page->ctx->catalog, task->room),
+                                 task->first.number);
         form_page_redirect(page, form_page_keep(page));
         return true;
     }

@@ -8,6 +8,7 @@ livetea_layer(store
         event_reader.c
         event_store.c
         fault.c file_store.c find.c
+        guest_feed.c
         lmdb_file.c
         load_chat.c
         log_mark.c

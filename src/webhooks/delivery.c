@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "chat/event_json.h"
 #include "client/outgoing.h"
+#include "store/guest_feed.h"
 
 enum {
     SCAN_EVENTS_MAX = 1000, /* read in one transaction while looking for an endpoint's next event */
@@ -173,7 +174,9 @@ static void send_event(struct delivery *delivery, const struct event *event)
 
 struct scan {
     struct delivery *delivery;
-    uint64_t next; /* the endpoint wants no event before this number */
+    const struct accounts *accounts;
+    const struct principal *bot;
+    uint64_t due; /* number of the first event that the endpoint wants; 0 = none was found */
 };
 
 static bool on_event(void *owner, const struct event *event, struct slice bytes)
@@ -182,9 +185,13 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
     (void)bytes;
     bool is_wanted = !event->is_imported && is_published_kind(event->kind) &&
                      endpoint_wants(&scan->delivery->endpoint, event->room);
-    scan->next = is_wanted ? event->number : event->number + 1;
-    if (is_wanted) send_event(scan->delivery, event);
-    return !is_wanted;
+    if (!is_wanted) return true;
+    struct event shown = *event;
+    int rv = guest_feed_redact(scan->delivery->webhooks->reader, scan->accounts, scan->bot, &shown);
+    if (rv == ERR_NOT_FOUND) return true;
+    scan->due = event->number;
+    if (rv == 0) send_event(scan->delivery, &shown);
+    return false;
 }
 
 /* Sends the endpoint's next event if one is due. Every attempt reads the event again, so a text
@@ -201,11 +208,11 @@ static bool take_turn(struct delivery *delivery)
     if (!is_due || delivery->sending != 0 || event_reader_begin(webhooks->reader, NULL) != 0)
         return false;
 
-    struct scan scan = {.delivery = delivery, .next = from};
     struct principal bot = principal_named(PRINCIPAL_BOT, slice_from(delivery->endpoint.name));
     pthread_mutex_lock(&webhooks->mutex);
     struct accounts *accounts = accounts_ref(webhooks->accounts); /* newer than what is read */
     pthread_mutex_unlock(&webhooks->mutex);
+    struct scan scan = {.delivery = delivery, .accounts = accounts, .bot = &bot};
     struct feed feed = {.accounts = accounts,
                         .next = from,
                         .limit = SCAN_EVENTS_MAX,
@@ -213,12 +220,12 @@ static bool take_turn(struct delivery *delivery)
                         .owner = &scan};
     (void)event_reader_feed(webhooks->reader, &bot, &feed);
     accounts_unref(accounts);
-    if (delivery->sending == 0) scan.next = feed.next; /* past the events that it may not read */
+    uint64_t next = scan.due != 0 ? scan.due : feed.next;
     event_reader_end(webhooks->reader);
     pthread_mutex_lock(&webhooks->mutex);
-    advance(delivery, scan.next);
+    advance(delivery, next);
     pthread_mutex_unlock(&webhooks->mutex);
-    return scan.next > from;
+    return next > from;
 }
 
 static void free_deliveries(struct webhooks *webhooks)

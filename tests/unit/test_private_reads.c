@@ -1,6 +1,8 @@
-/* A web thread reads the store, which may be ahead of the thread's table of accounts. */
+/* A web thread reads the store, which may be ahead of its table of accounts, or behind it. */
 #include "account_fixture.h"
 #include "node/worker/rooms.h"
+#include "store/guest_feed.h"
+#include "store/read_all.h"
 
 /* Can OLA read the message on a thread that has `accounts`, the table as of event `known`? */
 static bool can_read(struct fixture *fixture, struct accounts *accounts, uint64_t known,
@@ -61,11 +63,41 @@ static void a_public_text_from_after_a_demotion_is_not_read_with_the_old_table(v
     accounts_unref(old);
 }
 
+static void a_new_guest_waits_for_the_edits_that_the_store_lacks(void **state)
+{
+    struct fixture *fixture = *state;
+    struct event event;
+    begin_team(fixture);
+    team_format = FORMAT_GUESTS;
+    must_act(fixture, KARI, EVENT_GUEST_ROLE_SET, OLA, "guest");
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_ROOM_CREATED, "");
+    uint64_t sent = must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_MESSAGE_SENT, "floor");
+    append(fixture, 1, fixture->count);
+    team_about = sent;
+    team_about_seq = 1;
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_MESSAGE_EDITED, "offer");
+    must_act_in(fixture, PRIVATE_KEY, KARI, EVENT_MEMBERS_ADDED, people_body(1u << OLA));
+    struct principal ola = principal_of(account_of_person(&fixture->chat, OLA));
+
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(event_reader_get(reader, sent, &event, NULL), 0);
+    assert_int_equal(guest_feed_redact(reader, fixture->chat.accounts, &ola, &event), ERR_BUSY);
+    event_reader_close(reader);
+
+    append(fixture, sent + 1, 2);
+    reader = begin_reading(fixture);
+    assert_int_equal(event_reader_get(reader, sent, &event, NULL), 0);
+    assert_int_equal(guest_feed_redact(reader, fixture->chat.accounts, &ola, &event), 0);
+    assert_true(slice_is(event.body, "offer"));
+    event_reader_close(reader);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORE_TEST(a_text_from_after_a_removal_is_not_read_with_the_old_table),
         STORE_TEST(a_public_text_from_after_a_demotion_is_not_read_with_the_old_table),
+        STORE_TEST(a_new_guest_waits_for_the_edits_that_the_store_lacks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include "chat/ts.h"
 #include "slack/emoji.h"
 #include "slack/objects.h"
+#include "store/guest_feed.h"
 
 struct subject { /* what an event is about */
     const struct bot_feed *feed;
@@ -93,7 +94,9 @@ bool payload_begin_envelope(struct buf *out, const struct bot_feed *feed, const 
 {
     const struct sender_id *bot = &feed->bot->id;
     struct subject subject = {.feed = feed};
-    if (!find_subject(&subject, &event, part)) return false;
+    if (!find_subject(&subject, &event, part) ||
+        guest_feed_redact(feed->reader, feed->accounts, feed->bot, &event) != 0)
+        return false;
     struct slack_writer writer = {.out = out,
                                   .style = SLACK_FOR_APPS,
                                   .accounts = feed->accounts,

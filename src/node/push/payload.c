@@ -8,6 +8,7 @@
 #include "chat/file_names.h"
 #include "chat/stand_ins.h"
 #include "pages/markup.h"
+#include "pages/phrase.h"
 
 enum { TITLE_MAX = 200, BODY_MAX = 600 }; /* bytes; a lock screen shows less */
 
@@ -30,8 +31,10 @@ static void add_sender(struct buf *out, const struct payload *payload)
 {
     uint8_t language = payload->language;
     size_t people = payload->card->state.people.len / sizeof(struct sender_id);
-    struct slice name =
-        shown_name(accounts_author(payload->accounts, payload->message).name, language);
+    LOCAL_BUF(sender, PREVIEW_MAX);
+    phrase_add_sender(&sender, accounts_author(payload->accounts, payload->message).name,
+                      accounts_find(payload->accounts, &payload->message->sender_id), language);
+    struct slice name = buf_slice(&sender);
     if (!card_is_direct(payload->card)) {
         LOCAL_BUF(room, PREVIEW_MAX);
         card_add_title(&room, payload->card, payload->accounts, &payload->to->id, language);

@@ -31,7 +31,7 @@ struct room {
     struct recent_messages recent;
     struct shared *state; /* see chat/room.h */
     bool has_new_state;   /* it must be sent */
-    bool is_cut;          /* a cut has changed the cache, so pages must get it again */
+    bool has_old_lines;   /* after a cut or a renaming, pages must get all lines again */
     struct bodies bodies; /* markup that all topics share */
     struct locale_topic *topics;
     struct room_waiter *waiters;
@@ -496,13 +496,13 @@ static void flush_room(struct rooms *rooms, struct room *room)
 {
     struct locale_topic *topic;
     if (room->has_new_state) send_state(rooms, room);
-    if (room->fresh_count == 0 && !room->is_cut) {
+    if (room->fresh_count == 0 && !room->has_old_lines) {
         room_send_changes(rooms, room);
         return;
     }
-    bool needs_reset = room->is_cut || room->fresh_count > room->recent.count;
-    if (room->is_cut) bodies_close(&room->bodies);
-    room->is_cut = false;
+    bool needs_reset = room->has_old_lines || room->fresh_count > room->recent.count;
+    if (room->has_old_lines) bodies_close(&room->bodies);
+    room->has_old_lines = false;
     if (!needs_reset) send_fresh(rooms, room);
     DL_FOREACH(room->topics, topic) {
         if (needs_reset) send_reset(rooms, room, &topic->topic);
@@ -777,8 +777,9 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         uint64_t replaced;
         room->state = room_state_apply(room->state, event, &replaced);
         room->has_new_state = true;
-        room->is_cut |= follow_cut(room);
-        if (room->is_cut) room->applied_ns = applied_ns;
+        room->has_old_lines |= follow_cut(room);
+        room->has_old_lines |= event->kind == EVENT_ROOM_RENAMED && !room_is_private(event->room);
+        if (room->has_old_lines) room->applied_ns = applied_ns;
         mark(rooms, room);
     }
     if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;

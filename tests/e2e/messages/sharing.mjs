@@ -98,6 +98,21 @@ test('forwarding keeps the draft of a renamed room, and the quote names files', 
   assert.match(await page.locator('.linked').innerText(), /Kari in #lobby\s+The plan\s+plan\.pdf/);
 });
 
+test('an open page follows a renaming with its links, and keeps its draft', limit, async () => {
+  const { number } = await write(room, 'A question');
+  await write(room, 'An answer', { thread: number });
+  await open(room);
+  await tab.box.fill('My draft');
+  await as('Kari', `PATCH /api/rooms/${room}`, { name: 'blue' });
+  await page.locator('#log[data-room="/blue"]').waitFor();
+  await page.locator('#member-count[href="/blue/members"]').waitFor();
+  await page.locator(`#m-${number} [href="/blue/thread/${number}"]`).waitFor();
+  await forward(`#m-${number}`);
+  await page.keyboard.type('blue\n');
+  await becomes(() => tab.text, `My draft\n${node.url}/blue/${number}\n`);
+  await tab.box.fill('');
+});
+
 test('forwarding a forward without a comment links to the original', limit, async () => {
   const link = `${node.url}/lobby/${(await write('lobby', 'The original')).number}`;
   await open(room);
@@ -164,12 +179,14 @@ test('Forward lists only rooms where one can post, and warns about guests', limi
   await open(room);
   await forward(`#m-${number}`);
   await page.getByText('Guests will see this message only if').waitFor();
+  await page.getByText('the link shows everybody the name of that room').waitFor();
   await page.keyboard.type('shop');
   await until('the server has answered', () => tab.named('find').every(one => tab.reply(one)));
   await becomes(() => page.getByRole('option').allInnerTexts(), ['shop-talk\nhas guests']);
   await tab.accessible('the dialog');
   for (const key of ['Tab', 'Tab', 'Space', 'Enter']) await page.keyboard.press(key);
   await until('the draft', async () => (await tab.text).includes('> New prices'));
+  assert.equal(await tab.text, '> Kari wrote:\n> New prices\n');
   await operate(cluster, 'POST /api/accounts/gus/role', { role: 'member' });
 });
 
