@@ -4,6 +4,8 @@
 // can check any response, frame or push without knowing its format.
 import assert from 'node:assert/strict';
 
+const isOfGuests = room => room.isDirect && [...room.members].every(({ role }) => role === 'guest');
+
 export class GuestModel {
   people = [];
   rooms = []; // the first is the default room
@@ -20,8 +22,14 @@ export class GuestModel {
     return (
       who.role !== 'guest' ||
       who === other ||
-      this.rooms.some(({ members }) => members.has(who) && members.has(other))
+      this.rooms.some(room => !isOfGuests(room) && room.members.has(who) && room.members.has(other))
     );
+  }
+
+  /* A conversation of guests takes no message once they share no room. */
+  isParted(room) {
+    const [one, other = one] = room.members;
+    return isOfGuests(room) && !this.seesPerson(one, other);
   }
 
   messagesOf(who) {
@@ -31,7 +39,8 @@ export class GuestModel {
   /* A room's history still names the people who have left it or were mentioned in it. It does not
    * show their status. */
   #seesWord(who, word) {
-    const { room, person } = this.#owners.get(word);
+    const { room, person, isReplaced } = this.#owners.get(word);
+    if (isReplaced && who.role === 'guest') return false;
     if (room) return this.seesRoom(who, room);
     return (
       this.seesPerson(who, person) ||
@@ -57,7 +66,7 @@ export class GuestModel {
   }
 
   addPerson(fields) {
-    this.people.push({ ...fields, known: new Set() });
+    this.people.push({ ...fields, known: new Set(), slipped: new Set() });
     return this.people.at(-1);
   }
 
@@ -69,14 +78,22 @@ export class GuestModel {
 
   /* A mention shows a whole name only if its writer sees that person. */
   addMessage(who, room, mentioned, thread) {
+    room.named.add(who);
     for (const other of mentioned) if (this.seesPerson(who, other)) room.named.add(other);
-    this.messages.push({ room, thread, word: this.addWord('text', { room }) });
+    this.messages.push({ who, room, thread, word: this.addWord('text', { room }) });
     return this.messages.at(-1);
   }
 
+  /* Only members can still read the former text, in the event feed. */
+  edit(message) {
+    this.#owners.get(message.word).isReplaced = true;
+    message.word = this.addWord('text', { room: message.room });
+  }
+
+  /* The line "added NAME" goes away with a guest, and customers are always guests. */
   enter(who, room) {
     room.members.add(who);
-    room.named.add(who);
+    if (!who.customer) room.named.add(who);
     this.#learn();
   }
 
@@ -86,9 +103,20 @@ export class GuestModel {
     this.#learn();
   }
 
-  /* The customers of whose rooms or people this person was ever allowed to see a word. */
+  /* Puts a guest into a rival's room, and notes what everybody learns by that. */
+  slip(who, room) {
+    const before = this.people.map(({ known }) => new Set(known));
+    this.enter(who, room);
+    for (const [i, { known, slipped }] of this.people.entries())
+      for (const word of known) if (!before[i].has(word)) slipped.add(word);
+  }
+
+  /* The customers of whose rooms or people this person was ever allowed to see a word, except
+   * during a slip. */
   customersKnownTo(who) {
-    const owners = [...who.known].map(word => this.#owners.get(word));
+    const owners = [...who.known]
+      .filter(word => !who.slipped.has(word))
+      .map(word => this.#owners.get(word));
     return [
       ...new Set(owners.map(({ room, person }) => (room ?? person).customer).filter(Boolean)),
     ];

@@ -1,6 +1,7 @@
 // Roles and memberships change at random, while everybody has pages open on three nodes. Nobody
 // learns more than the model in lib/guest_model.mjs allows, and two customers never learn of each
-// other: by page, search, completion, badge, push or API.
+// other: by page, search, completion, badge, push or API. If a slip lets them meet, they learn
+// nothing new once it is taken back.
 //
 // LIVETEA_SEED chooses a seed, and LIVETEA_ALL=1 runs 20. Both make the runs twice as long.
 import assert from 'node:assert/strict';
@@ -21,7 +22,7 @@ const seeds = process.env.LIVETEA_SEED
   ? [Number(process.env.LIVETEA_SEED)]
   : Array.from({ length: isAll ? 20 : 1 }, (_, i) => i + 1);
 
-// People of a customer stay guests, and enter only that customer's rooms. The others change roles.
+// People of a customer stay guests, and belong in that customer's rooms. The others change roles.
 const cast = [
   { first: 'Frida', role: 'admin' },
   { first: 'Sigrid', role: 'member' },
@@ -115,6 +116,8 @@ const fits = (who, room) => !who.customer || who.customer === room.customer;
 const namedRooms = () => model.rooms.filter(room => room.name);
 const places = () => namedRooms().flatMap(room => people.map(who => ({ who, room })));
 
+const openMessages = () => model.messages.filter(({ room }) => !model.isParted(room));
+
 /* Mentions everybody by their first name, but never introduces one customer to the other. */
 async function write(who, room, thread) {
   const called = people.filter(
@@ -170,30 +173,43 @@ async function changeRole() {
 }
 
 async function reply() {
-  const { room, number } = pick(model.messages.filter(message => !message.thread));
+  const { room, number } = pick(openMessages().filter(message => !message.thread));
   await write(pick([...room.members]), room, number);
 }
 
-async function rename() {
-  const room = pick(namedRooms());
+async function edit() {
+  const message = pick(
+    openMessages().filter(({ who, room }) => room.customer && room.members.has(who)),
+  );
+  const { who, room, number } = message;
+  model.edit(message);
+  await change(who, `PATCH /api/rooms/${room.key}/messages/${number}`, {
+    text: `needle ${message.word}`,
+  });
+  return [...room.members].find(one => one.customer);
+}
+
+async function rename(room = pick(namedRooms())) {
   room.name = model.addWord('room', { room });
   await change(founder, `PATCH /api/rooms/${room.key}`, { name: room.name });
 }
 
-async function setStatus() {
-  const who = pick(people);
+async function setStatus(who = pick(people)) {
   await change(who, 'PUT /api/me/status', { text: model.addWord('status', { person: who }) });
   for (const { view } of who.tabs)
     view.socket.push(['1', view.socket.nextRef(), 'say', 'typing', {}]);
 }
 
-async function talk(who, other) {
+async function openDirect(who, other) {
   const { room: key } = await change(who, 'POST /api/direct', { with: [other.login] });
-  const room =
+  const customer = who.customer ?? other.customer;
+  return (
     model.rooms.find(one => one.key === key) ??
-    model.addRoom({ key, isPrivate: true, customer: who.customer ?? other.customer }, [who, other]);
-  return write(who, room);
+    model.addRoom({ key, isPrivate: true, isDirect: true, customer }, [who, other])
+  );
 }
+
+const talk = async (who, other) => write(who, await openDirect(who, other));
 
 async function startDirect() {
   const who = pick(people),
@@ -205,6 +221,32 @@ async function startDirect() {
         .status,
       404,
     );
+  return who;
+}
+
+/* Adds a guest to a rival's room, and takes that back. Then both sides go on with their work. */
+async function slip(opensConversation) {
+  const { who, room } = pick(places().filter(one => one.room.customer && !fits(one.who, one.room)));
+  const rival = pick(people.filter(one => one.customer === room.customer));
+  if (!room.members.has(rival)) await enter(rival, room);
+  const member = `/api/rooms/${room.key}/members/${who.login}`;
+  model.slip(who, room);
+  await change(founder, `PUT ${member}`);
+  const direct = opensConversation && (await openDirect(who, rival));
+  await visit(who, `/${(direct || room).key}`);
+  await visit(rival, `/${room.key}`);
+  await change(founder, `DELETE ${member}`);
+  room.members.delete(who);
+
+  await write(rival, room);
+  await rename(room);
+  for (const one of [who, rival]) {
+    await setStatus(one);
+    if (!direct) continue;
+    const what = `POST /api/rooms/${direct.key}/messages`;
+    assert.equal((await ask(pick(cluster.nodes), what, one.token, { text: 'Hi' })).status, 403);
+  }
+  await settle(rival);
   return who;
 }
 
@@ -220,6 +262,9 @@ const actions = [
   changeRole,
   changeRole,
   reply,
+  edit,
+  () => slip(false),
+  () => slip(true),
   rename,
   setStatus,
   startDirect,
@@ -361,6 +406,7 @@ async function addRooms() {
     for (const word of [room.key.replace('~', ''), markOfRoom(html, room.name)])
       model.watch(word, { room });
     for (const who of people) if (customer && who.customer === customer) await enter(who, room);
+    await write(founder, room);
   }
   // Saved messages need the person's conversation with themselves.
   for (const who of people)
