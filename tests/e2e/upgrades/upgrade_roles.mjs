@@ -164,8 +164,8 @@ describe('an upgrade from 0.5.0', { skip: problem || (!old && noOldRelease) }, (
     await cluster.finishUpgrade();
     await assertUnchanged(two);
     await until('status is green, with the advice', async () => {
-      const { code, out, err } = await cluster.cli(['status']);
-      return code === 0 && `${out}${err}`.includes('accounts.newcomers');
+      assert.match(await outputOf(cluster.cli(['status'])), /"choose_newcomers":true/);
+      return true;
     });
   });
 
