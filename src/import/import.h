@@ -35,7 +35,7 @@ struct person { /* or a bot */
     enum standing standing;
     enum role role;
     uint32_t place; /* in import.people */
-    bool is_listed, is_active, is_primary_owner;
+    bool is_listed, is_active, is_primary_owner, is_guest_bot;
     bool is_known;                /* the backup has the account */
     size_t turn;                  /* of the newest export that lists them */
     int64_t purged_ms;            /* this chat has deleted all that they wrote up to then */

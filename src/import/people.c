@@ -224,6 +224,7 @@ static int on_user(void *owner, const struct json *user)
     if (json_flag(user, "is_bot") && !person->is_known) person->role = ROLE_BOT;
     set_standing(person, standing_of(user));
     if (is_guest(user)) make_guest(person);
+    person->is_guest_bot = person->role == ROLE_BOT && json_flag(user, "is_restricted");
     text_copy(person->email, sizeof person->email, json_text(profile, "email"));
     person->is_primary_owner = json_flag(user, "is_primary_owner");
     if (json_is_null(json_get(user, "enterprise_user")))

@@ -35,20 +35,19 @@ static void warn_of_namesake(struct import *import, const struct person *person)
                other->login, other->login);
 }
 
-static void create_account(struct import *import, const struct person *person)
+static void create_account(struct import *import, const struct person *person, enum event_kind kind)
 {
     struct account_body account = {
         .role = person->role, .created_ms = import->at_ms, .text = slice_from(person->login)};
-    /* limit_access makes the guests, after their messages have mentioned whom they did in Slack. */
+    /* team_end makes the guests, after their messages have mentioned whom they did in Slack. */
     if (person->role == ROLE_GUEST) account.role = ROLE_MEMBER;
     bool is_bot = person->role == ROLE_BOT;
     LOCAL_BUF(body, ACCOUNT_BODY_MAX);
-    account_body_add(&body, EVENT_ACCOUNT_CREATED, &account);
-    if (!writer_about(import, person, EVENT_ACCOUNT_CREATED, buf_slice(&body)) ||
+    account_body_add(&body, kind, &account);
+    if (!writer_about(import, person, kind, buf_slice(&body)) ||
         !writer_about(import, person, is_bot ? EVENT_ACCOUNT_DEACTIVATED : EVENT_LOGIN_SET,
                       is_bot ? slice_of("") : account.text))
         fail(import, is_bot ? "bot" : "account", person->login);
-    import->report.counts.imported[is_bot ? OF_BOTS : OF_PEOPLE]++;
 }
 
 /* An email address can claim the account, so only a newer export replaces it. */
@@ -82,11 +81,13 @@ static void create_accounts(struct import *import)
         struct person *person = import->people[i];
         uint64_t purge = known_fact(import, FACT_PURGE, slice_make(&person->id, sizeof person->id));
         person->purged_ms = purge == 0 ? 0 : import->past.rows[purge].at_ms;
-        if (person->is_known)
-            import->report.counts
-                .skipped[person->role == ROLE_BOT ? SKIP_BOT_KNOWN : SKIP_PERSON_KNOWN]++;
-        else
-            create_account(import, person);
+        bool is_bot = person->role == ROLE_BOT;
+        if (person->is_known) {
+            import->report.counts.skipped[is_bot ? SKIP_BOT_KNOWN : SKIP_PERSON_KNOWN]++;
+        } else {
+            create_account(import, person, EVENT_ACCOUNT_CREATED);
+            import->report.counts.imported[is_bot ? OF_BOTS : OF_PEOPLE]++;
+        }
     }
     /* After all logins, because a name must not look like somebody else's login. */
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
@@ -410,8 +411,11 @@ void team_end(struct import *import)
     }
     bool expected_guests = accounts_expect_guests(import->chat->accounts);
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
-        if (import->people[i]->is_known) set_contact(import, import->people[i]);
-        if (import->people[i]->role != ROLE_BOT) limit_access(import, import->people[i]);
+        const struct person *person = import->people[i];
+        if (person->is_known) set_contact(import, person);
+        if (person->role != ROLE_BOT) limit_access(import, person);
+        if (person->is_guest_bot && !person->is_known) /* a bot becomes one by being added again */
+            create_account(import, person, EVENT_GUEST_BOT_CREATED);
     }
     if (!expected_guests && accounts_expect_guests(import->chat->accounts))
         buf_add(

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
+import { assertError } from '../../lib/http.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
-import { must, operate } from '../../lib/team.mjs';
+import { addPerson, ask, enable, must, operate } from '../../lib/team.mjs';
 
 const guest = { is_restricted: true };
 const idOf = login => `U${login.toUpperCase()}`;
@@ -109,4 +110,27 @@ test('a person of another workspace is a guest even after leaving', async t => {
   site.import([site.zip(exportOf({ kari, gone }, { acme: [] }))]);
   await site.start();
   assert.deepEqual(await accessIn(site), { kari: 'admin yes', gone: 'guest no' });
+});
+
+test('a guest bot is still one after an export and an import', async t => {
+  const site = await Site.open(t);
+  const { cluster, node } = site;
+  await node.start().ready();
+  await enable(cluster);
+  const kari = await addPerson(cluster, 'kari', { role: 'admin' });
+  const { token } = await operate(cluster, 'POST /api/bots', { name: 'theirs', guest: true });
+  await operate(cluster, 'POST /api/bots', { name: 'ours' });
+  await must(node, 'POST /api/rooms', kari, { name: 'acme', members: ['theirs'] });
+  await must(node, 'POST /api/rooms/acme/messages', token, { text: '@kari it builds' });
+  const [, backup] = await site.backUp();
+  const exported = site.run(['export', 'slack', backup, site.at('folder')]);
+  assert.equal(exported.status, 0, exported.stderr);
+
+  assert.doesNotMatch(site.import([site.at('folder')]).stderr, /newcomers/);
+  await site.start();
+  assert.ok(site.sent('@kari it builds').mention_list);
+  const refused = await ask(node, 'POST /api/bots', cluster.token(), { name: 'theirs' });
+  assertError(refused, 409, 'guest_bot');
+  await operate(cluster, 'POST /api/bots', { name: 'theirs', guest: true });
+  await operate(cluster, 'POST /api/bots', { name: 'ours' });
 });
