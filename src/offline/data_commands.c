@@ -179,6 +179,22 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
         platform_has_service() ? "journalctl -u livetea --grep" : "search its log for");
 }
 
+void data_warn_of_deletions(const struct args *args)
+{
+    cli_report(args->cli, args->command->name, 0,
+               "all that the old chat deleted later is back: erased accounts,\n"
+               "purged and removed messages, and deleted rooms. Later settings and retention\n"
+               "times are lost. Search a node's log for 'access changed', and repeat each one.");
+}
+
+void data_warn_of_guests(const struct args *args)
+{
+    cli_report(args->cli, args->command->name, 0,
+               "guests who were invited later have no account.\n"
+               "A proxy's login or `oidc_allow everybody` can make them members. To prevent that,\n"
+               "run `livetea config set accounts.newcomers guest` before you let people in.");
+}
+
 void data_tell_start_single(const struct cli *cli, const char *data_dir, const char *node)
 {
     fprintf(cli->out, "It is a new cluster of one node, %s. Start that node:\n", node);

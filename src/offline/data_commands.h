@@ -57,6 +57,11 @@ int data_open(struct data_dir *dir, const char *path, struct errmsg *errmsg);
 void data_tell_format(const struct cli *cli, uint32_t file_format);
 /* Warns what an older state means for access, if the cluster has accounts. */
 void data_tell_access(const struct cli *cli, bool has_accounts);
+/* Warns on standard error that an older state undoes later deletions. */
+void data_warn_of_deletions(const struct args *args);
+/* Warns on standard error that later guests can join as members. Call it for a chat with accounts,
+ * unless accounts_expect_guests. */
+void data_warn_of_guests(const struct args *args);
 /* Explains how to start a node with the directory that restore, import or recover has made. */
 void data_tell_start_single(const struct cli *cli, const char *data_dir, const char *node);
 /* Also explains how to add other nodes. */

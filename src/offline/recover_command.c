@@ -18,6 +18,7 @@
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "chat/account_rules.h"
 #include "cluster/formats.h"
 #include "cluster/raft/log_check.h"
 #include "offline/data_commands.h"
@@ -381,6 +382,10 @@ static int recover_dir(struct recover *recover, bool yes)
         data_tell_start_single(cli, recover->dir.path, recover->dir.node);
     else
         data_tell_start(cli, recover->dir.path, recover->dir.node);
+    if (accounts_enabled(recover->chat.accounts)) {
+        data_warn_of_deletions(recover->args);
+        if (!accounts_expect_guests(recover->chat.accounts)) data_warn_of_guests(recover->args);
+    }
     return cli_finish(cli, CLI_DONE);
 }
 

@@ -117,14 +117,6 @@ static void tell(const struct restore *restore, const struct data_options *optio
     data_tell_start(restore->cli, options->data_dir, node);
 }
 
-static void warn_of_deletions(const struct cli *cli)
-{
-    cli_report(cli, "restore", 0,
-               "all that was deleted after the backup is back: erased accounts,\n"
-               "purged and removed messages, and deleted rooms. Retention times and settings are\n"
-               "the old ones. Search a node's log for 'access changed', and repeat those changes.");
-}
-
 /* The node looks for them at its start, but may not reach them. A trial elsewhere is harmless. */
 static void warn_of_members(const struct cli *cli, const char *data_dir)
 {
@@ -140,14 +132,6 @@ static void warn_of_members(const struct cli *cli, const char *data_dir)
                    "instead: it heals itself.");
     }
     mem_free(config);
-}
-
-static void warn_of_guests(const struct cli *cli)
-{
-    cli_report(cli, "restore", 0,
-               "guests who were invited after the backup have no account.\n"
-               "A proxy's login or `oidc_allow everybody` can make them members. To prevent that,\n"
-               "run `livetea config set accounts.newcomers guest` before you let people in.");
 }
 
 static int run_restore(const struct args *args)
@@ -170,9 +154,9 @@ static int run_restore(const struct args *args)
     if (restore.backup.file != cli->in) fclose(restore.backup.file);
     if (rv != 0) return data_failed(args, rv, &restore.errmsg);
     tell(&restore, &options, node);
-    warn_of_deletions(cli);
+    data_warn_of_deletions(args);
     warn_of_members(cli, options.data_dir);
-    if (restore.has_accounts && !restore.expects_guests) warn_of_guests(cli);
+    if (restore.has_accounts && !restore.expects_guests) data_warn_of_guests(args);
     return cli_finish(cli, CLI_DONE);
 }
 

@@ -165,3 +165,20 @@ test('the manual lists what is logged, and that is all that managers can take aw
     'a kind that takes access or data away needs a row in access_log.c',
   );
 });
+
+test('import and recover warn of what they undo, like restore', limit, async t => {
+  const cluster = await startTeam({ nodes: 1 });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  const exported = path.join(cluster.dir, 'export');
+  await outputOf(cluster.cli(['export', exported]));
+  await node.stop();
+  for (const args of [
+    ['import', exported, '--data-dir', `${exported}.imported`],
+    ['recover', '--yes', '--data-dir', node.dataDir],
+  ]) {
+    const { code, err } = await run(args);
+    assert.equal(code, 0, err);
+    assert.match(err, /erased accounts.*'access changed'.*accounts.newcomers guest/s);
+  }
+});
