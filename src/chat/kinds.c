@@ -347,7 +347,8 @@ static const struct body new_bot_body = {
            {LINE(text, BOT_NAME_MAX)}),
     .other = &invited_body};
 
-/* The twins for guests. All three set guest_number, which is stored once. */
+/* The twins for guests. Here NEWEST only makes account_codec.c store a member, which account.c
+ * sets. guest_number is the operator's, and may be of any of the first three kinds. */
 static const struct body guest_body = {FIELDS({GUEST(role)}), NEWEST(guest_number)};
 static const struct body new_guest_body = {
     FIELDS({GUEST(role)}, {HEX(inviter.bytes)}, {EVENT(number), .least = 1}),
