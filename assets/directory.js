@@ -18,7 +18,7 @@ export class Directory {
 
   /** @param {(event: string, payload: object) => Promise<any>} request
    * @param {boolean} [isForMentions]  a room with guests then gets no other guests */
-  constructor(request, isForMentions = false) {
+  constructor(request, isForMentions) {
     this.isForMentions = isForMentions;
     this.foundAt = ""; // the page's path when it asked for `found`
     this.request = request;
@@ -33,7 +33,7 @@ export class Directory {
       path: row.getAttribute("href") ?? "",
       name: (row.querySelector(".name bdi") ?? row.querySelector(".name"))?.textContent ?? "",
       isDirect: !!row.querySelector(".face, .i-user, .i-users"),
-      mark: row.querySelector(".bot")?.textContent ?? "",
+      mark: row.querySelector(".bot")?.textContent,
       face: Directory.faceIn(row),
       isUnread: getComputedStyle(row).getPropertyValue("--w").trim() === "700",
       isFolded: getComputedStyle(row.closest("li") ?? row).display === "none",
@@ -50,15 +50,15 @@ export class Directory {
     return copy.outerHTML;
   }
 
-  /** @returns {(Entry & {mark?: string, isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */
+  /** @returns {(Entry & {mark?: string | null, isDirect?: boolean, isUnread?: boolean, isOpen?: boolean})[]} */
   get rooms() { return [...Directory.listed, ...this.found.rooms ?? []]; }
 
   /** An open cluster has no list of people, so there they are those who are here or wrote lately.
    * @returns {Entry[]} */
   get people() {
-    const isStale = this.isForMentions && this.foundAt !== location.pathname;
     const { people = [] } = this.found;
-    if (People.haveAccounts) return people.filter(one => !(isStale && one.guest));
+    // An answer for another room may have that room's guests.
+    if (People.haveAccounts) return people.filter(one => !one.guest || this.foundAt === location.pathname);
     const here = [...document.querySelectorAll(".people .name")].map(who => who.textContent);
     const names = document.querySelectorAll(".people .name, .m .who:not(#outgoing *)");
     return [...names].reverse().map(who => {

@@ -13,6 +13,7 @@
 #include "pages/pages.h"
 #include "pages/person.h"
 #include "pages/picture.h"
+#include "pages/room_shared.h"
 #include "pages/say.h"
 #include "pages/thread_marks.h"
 
@@ -31,7 +32,7 @@ struct room {
     struct recent_messages recent;
     struct shared *state; /* see chat/room.h */
     bool has_new_state;   /* it must be sent */
-    bool has_old_lines;   /* after a cut or a renaming, pages must get all lines again */
+    bool is_cut;          /* a cut has changed the cache, so pages must get it again */
     struct bodies bodies; /* markup that all topics share */
     struct locale_topic *topics;
     struct room_waiter *waiters;
@@ -421,6 +422,19 @@ static void room_change_thread(struct room *room, const struct event *event)
     if (!is_message(event)) changed->since = event->number;
 }
 
+/* Links in the rendered lines have the room's old name, which later readers must not get. The lines
+ * are replaced one by one, because a reset would cost the present readers their scroll position. */
+static void room_change_links(struct room *room)
+{
+    const struct locale_topic *topic;
+    bodies_close(&room->bodies);
+    DL_FOREACH(room->topics, topic) {
+        const struct room_shared *shared = topic->topic.shared;
+        for (size_t i = 0; i < shared->lines_count; i++)
+            (void)changed_of(room, shared->lines[i].number);
+    }
+}
+
 bool rooms_read(struct rooms *rooms, const struct room_access *access, uint64_t number,
                 struct message *message)
 {
@@ -496,13 +510,13 @@ static void flush_room(struct rooms *rooms, struct room *room)
 {
     struct locale_topic *topic;
     if (room->has_new_state) send_state(rooms, room);
-    if (room->fresh_count == 0 && !room->has_old_lines) {
+    if (room->fresh_count == 0 && !room->is_cut) {
         room_send_changes(rooms, room);
         return;
     }
-    bool needs_reset = room->has_old_lines || room->fresh_count > room->recent.count;
-    if (room->has_old_lines) bodies_close(&room->bodies);
-    room->has_old_lines = false;
+    bool needs_reset = room->is_cut || room->fresh_count > room->recent.count;
+    if (room->is_cut) bodies_close(&room->bodies);
+    room->is_cut = false;
     if (!needs_reset) send_fresh(rooms, room);
     DL_FOREACH(room->topics, topic) {
         if (needs_reset) send_reset(rooms, room, &topic->topic);
@@ -777,9 +791,10 @@ void rooms_add(struct rooms *rooms, const struct event *event, struct shared *by
         uint64_t replaced;
         room->state = room_state_apply(room->state, event, &replaced);
         room->has_new_state = true;
-        room->has_old_lines |= follow_cut(room);
-        room->has_old_lines |= event->kind == EVENT_ROOM_RENAMED && !room_is_private(event->room);
-        if (room->has_old_lines) room->applied_ns = applied_ns;
+        room->is_cut |= follow_cut(room);
+        if (room->is_cut) room->applied_ns = applied_ns;
+        if (event->kind == EVENT_ROOM_RENAMED && !room_is_private(event->room))
+            room_change_links(room);
         mark(rooms, room);
     }
     if (!is_message(event) || !recent_add(&room->recent, bytes, event)) return;

@@ -184,3 +184,18 @@ test(
     await lacks(kari, '#ask-first');
   },
 );
+
+test('a reader keeps their place while the links get a new room name', limit, async () => {
+  await must(node, 'POST /api/rooms', token, { name: 'draft' });
+  const write = body => must(node, 'POST /api/rooms/draft/messages', token, body);
+  const { number } = await write({ text: 'Plan' });
+  for (let i = 0; i < 6; i++) await write({ text: 'line\n'.repeat(20) });
+  await write({ text: 'See above', reply_to: number });
+  await kari.open(`${node.url}/draft`);
+  const first = kari.page.locator(`#m-${number}`);
+  await first.scrollIntoViewIfNeeded();
+  await sees(kari, 'html.up');
+  await must(node, 'PATCH /api/rooms/draft', token, { name: 'final' });
+  await sees(kari, `#log[data-room="/final"] #messages a[href^="/final/${number}"]`);
+  assert.ok((await first.boundingBox()).y > 0, 'the first message is still on the screen');
+});
