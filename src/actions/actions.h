@@ -8,6 +8,8 @@ extern const struct action action_sign_in, action_join, action_reset, action_let
 extern const struct action action_check_reset_link;
 /* Why action_let_in has sent only a provider_refused. It may also send only a session_renewed. */
 extern const char let_in_no_access[];
+/* Why an invitation for members does not help a newcomer who is waiting for access. */
+extern const char let_in_still_waiting[];
 /* The account that belongs to this person, or NULL. */
 const struct account *let_in_account(const struct accounts *accounts,
                                      const struct outsider *outsider);

@@ -230,6 +230,9 @@ static void plan_check_reset_link(struct task *task)
 
 const char let_in_no_access[] =
     N_("Your account at the provider no longer gives access to this chat.");
+const char let_in_still_waiting[] =
+    N_("You signed in before you opened this invitation, so it cannot give you access. Ask the "
+       "person who sent it to make you a member.");
 
 static bool refuse(struct task *task, const char *message)
 {
@@ -287,14 +290,18 @@ static bool plan_relinking(struct task *task, const struct account *account, uin
     return true;
 }
 
-/* Does the invitation promise more than the account has, or does its maker expect a guest? */
-static bool invites_other_role(struct task *task, const struct account *account)
+/* Refuses an invitation that promises more than the account has, or whose maker expects a guest. */
+static bool check_invited_role(struct task *task, const struct account *account)
 {
     const struct account *inviter;
     const struct credential *invitation = link_find(
         &task->tables.directory, task_field(task, "link"), CREDENTIAL_INVITATION, &inviter);
-    return invitation != NULL && invitation->role != account->role &&
-           (invitation->role != ROLE_MEMBER || account_is_guest(account));
+    if (invitation == NULL || invitation->role == account->role) return true;
+    if (invitation->role == ROLE_MEMBER && !account_is_guest(account)) return true;
+    if (invitation->role == ROLE_MEMBER && account_is_waiting(account))
+        return refuse(task, let_in_still_waiting);
+    return refuse(task, N_("You have an account already, and an invitation does not change it. "
+                           "An administrator, or `livetea accounts role LOGIN ROLE`, can."));
 }
 
 static bool plan_returning(struct task *task, const struct account *account)
@@ -313,9 +320,7 @@ static bool plan_returning(struct task *task, const struct account *account)
     }
     if (is_out || (task->outsider.was_refused && !task->outsider.person.is_allowed))
         return refuse(task, let_in_no_access);
-    if (invites_other_role(task, account))
-        return refuse(task, N_("You have an account already, and an invitation does not change it. "
-                               "An administrator, or `livetea accounts role LOGIN ROLE`, can."));
+    if (!check_invited_role(task, account)) return false;
     task->proof = account->proof_number;
     return true;
 }

@@ -16,7 +16,7 @@ struct sign_in_page {
     struct slice another_action; /* of the form for a second account; empty: there is none */
     bool links;                  /* signing in leads on to the provider */
     bool has_lapsed, outside_asks_code;
-    bool signs_in, joins, resets, is_dead_end, has_both, keeps, outside_keeps;
+    bool signs_in, joins, resets, is_waiting, is_dead_end, has_both, keeps, outside_keeps;
     bool joins_as_admin, joins_as_guest, joins_by_password, asks_code;
     bool at_login, at_name, at_password, at_code, at_outside; /* the field that has the focus */
 };
@@ -170,6 +170,29 @@ static void fill_join(struct form_page *page, struct sign_in_page *view, enum ro
     offer_outside(page, view);
 }
 
+/* Has the visitor signed in without an invitation before? They need no second account. */
+static bool is_waiting(const struct form_page *page)
+{
+    const struct request_context *ctx = page->ctx;
+    const struct account *account = principal_reader(ctx->accounts, &ctx->caller.principal);
+    struct outsider named;
+    if (account == NULL && read_proxy(page, &named))
+        account = let_in_account(ctx->accounts, &named);
+    return account_is_waiting(account);
+}
+
+static void fill_waiting(struct form_page *page, struct sign_in_page *view, enum role role)
+{
+    const char *advice = let_in_still_waiting;
+    if (role == ROLE_GUEST)
+        advice = N_("You signed in before you opened this invitation, so you no longer need it. "
+                    "Ask the person who sent it to add you to a room.");
+    view->heading = tr(page->language, "You have an account already");
+    view->intro = slice_from(tr(page->language, advice));
+    view->is_waiting = true;
+    view->is_dead_end = view->signed_in_as.len == 0;
+}
+
 static void fill_welcome(struct form_page *page, struct sign_in_page *view,
                          const struct account *account)
 {
@@ -212,6 +235,8 @@ static void fill_link(struct form_page *page, struct sign_in_page *view)
         link = NULL;
     if (link != NULL && is_reset) {
         fill_reset(page, view, account);
+    } else if (link != NULL && link->role != ROLE_ADMIN && is_waiting(page)) {
+        fill_waiting(page, view, link->role);
     } else if (link != NULL &&
                (link->uses_left > 0 ||
                 link_begun(directory.accounts, &page->ctx->caller.cookie.visitor, link) != NULL)) {
@@ -244,9 +269,10 @@ static void sign_in_show(struct form_page *page)
         fill_link(page, &view);
     else
         fill_sign_in(page, &view);
-    if (page->status != 410 && !slice_equal(view.f.error, view.f.needs_tls))
+    bool offers_forms = page->status != 410 && !view.is_waiting;
+    if (offers_forms && !slice_equal(view.f.error, view.f.needs_tls))
         view.warning = view.f.needs_tls;
-    if (page->status != 410 && !view.signs_in && !view.joins_by_password && !view.resets)
+    if (offers_forms && !view.signs_in && !view.joins_by_password && !view.resets)
         view.warning =
             view.outside_button.len > 0
                 ? slice_of("")

@@ -103,6 +103,29 @@ describe('newcomers', { skip }, () => {
     assert.equal((await accountOf(cluster, 'gus')).waiting, true);
   });
 
+  test('an invitation tells somebody who is waiting what to ask for', async t => {
+    const team = await start(t);
+    const { cluster, node } = team;
+    const forGuest = new URL(await team.accounts('invite', '--guest')).pathname;
+    const forMember = await team.invite();
+    const nora = proxied(node, 'nora');
+    await nora.open('/');
+    for (const [link, next] of [
+      [forGuest, /to add you to a room/],
+      [forMember, /to make you a member/],
+    ]) {
+      for (const browser of [nora, proxied(node, 'nora')]) {
+        const { html } = await browser.open(link);
+        assert.match(html, next);
+        assert.doesNotMatch(html, /Create your account|id="(join|outside)-form"|said bad/);
+      }
+    }
+    await new Visitor(team).enters('ola');
+    const signedOut = new Visitor(team);
+    await signedOut.isRefused('ola', /to make you a member/, signedOut.begin(forMember));
+    assert.equal((await accountOf(cluster, 'ola')).waiting, true);
+  });
+
   test("a guest's link counts on every node after its maker has left", async t => {
     const { cluster, node } = await start(t, 2);
     await addPerson(cluster, 'boss', { role: 'admin' });
