@@ -184,6 +184,7 @@ describe('newcomers', { skip }, () => {
     assert.match((await boss.post({ do: 'revoke', id: (await invite()).id })).html, warning);
     await invite();
     assert.match(await accounts('deactivate', 'maker'), warning);
+    assert.match((await boss.open('/-/admin')).html, /deletes their reminders and their notes/);
     assert.equal(await nextRole(cluster), 'member');
     await outputOf(cluster.cli(['config', 'unset', 'accounts.newcomers']));
     await becomes(() => nextRole(cluster), 'guest');
