@@ -25,6 +25,7 @@ static void add_warning(struct buf *question, const struct task *task, const cha
     words_text(question, sentence, WORD_TEXT(buf_slice(&names)));
 }
 
+/* Are two of these guests still hidden from each other? */
 static bool has_strangers(const struct accounts *accounts, const struct id_list *guests)
 {
     for (size_t i = 0; i < guests->count; i++) {
@@ -35,7 +36,7 @@ static bool has_strangers(const struct accounts *accounts, const struct id_list 
     return false;
 }
 
-/* A room with guests gets the warning even if they know the newcomer, who gains its history. */
+/* Warns even if the room's guests know the new one, because the new guest can read its history. */
 static void warn_of_guests(struct buf *question, const struct task *task,
                            const struct room_card *card, const struct id_list *people)
 {
@@ -67,8 +68,8 @@ static bool is_reading_bot(const struct account *account)
     return token != NULL && token->scope != SCOPE_WRITE;
 }
 
-/* A guest can ask such a bot about other rooms, whichever of the two joins last. Returns false if
- * it has failed the task, because only a manager may add the bot. */
+/* A guest can ask a reading bot about other rooms, so this warns when either joins the other.
+ * Fails the task and returns false if somebody other than a manager adds the bot. */
 static bool warn_of_bots(struct buf *question, struct task *task, const struct room_card *card,
                          const struct id_list *people)
 {

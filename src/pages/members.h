@@ -6,7 +6,7 @@
 
 struct members {
     char *error;    /* why the last change was rejected, or NULL */
-    char *question; /* that the last addition waits for (actions/ask_first.h), or NULL */
+    char *question; /* the warning to confirm (actions/ask_first.h), or NULL */
     unsigned added; /* counts the additions; each gives the form an empty field */
 };
 
@@ -27,10 +27,9 @@ struct members_view { /* the template's fields; the texts are in the arena */
     bool is_open, may_add, has_more;
 };
 
-/* The handlers of the events "add_members" and "remove_member". PAGE_DONE follows. */
+/* The handlers of the events "add_members", "remove_member" and "set_manager". PAGE_DONE follows. */
 void members_add(struct live_event *event);
 void members_remove(struct live_event *event);
-/* The same for "set_manager". */
 void members_set_manager(struct live_event *event);
 /* Takes the result of an action. Returns false unless the open panel shows it. */
 bool members_done(struct members *members, const struct live *live, const struct page_info *info);
