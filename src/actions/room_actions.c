@@ -517,7 +517,7 @@ static void plan_remove_from_rooms(struct task *task)
 {
     size_t before = task->work_left;
     const struct account *guest = before == 0
-                                      ? task_find_login(task, task_field(task, "login"))
+                                      ? find_member(task, task_field(task, "login"))
                                       : accounts_find(task->tables.accounts, &task->account);
     if (guest == NULL) {
         task_reject(task, CHAT_NO_ACCOUNT);

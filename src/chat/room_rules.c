@@ -60,6 +60,7 @@ bool room_lets_post(const struct accounts *accounts, const struct room_card *car
                     const struct account *account)
 {
     if (!card->state.is_announcement) return true;
+    if (account_is_guest(account)) return false;
     if (account_is_bot(account)) return account_membership(account, &card->id) != NULL;
     return account != NULL && room_is_managed_by(accounts, card, account);
 }
@@ -77,7 +78,8 @@ static bool adds_role(const struct accounts *accounts, const struct command *com
 bool room_lets_mention_all(const struct accounts *accounts, const struct room_card *card,
                            const struct principal *principal, struct restrictions restrictions)
 {
-    if (principal->kind != PRINCIPAL_ACCOUNT || principal->is_admin) return true;
+    bool is_guest = account_is_guest(principal_reader(accounts, principal));
+    if ((principal->kind != PRINCIPAL_ACCOUNT && !is_guest) || principal->is_admin) return true;
     if (restrictions.mention_all == 0 && (card == NULL || !card->state.is_announcement))
         return true;
     return card != NULL &&

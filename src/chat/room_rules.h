@@ -41,7 +41,7 @@ bool room_has_lost_creator(const struct accounts *accounts, const struct room_ca
 bool room_is_managed_by(const struct accounts *accounts, const struct room_card *card,
                         const struct account *account);
 /* May the account write outside threads, pin and describe? In an announcement room, only managers
- * and the room's bots may. So there only managers add bots. */
+ * and the room's bots may, but no guest bot. So there only managers add bots. */
 bool room_lets_post(const struct accounts *accounts, const struct room_card *card,
                     const struct account *account);
 /* May the principal notify all members? Only the node that takes a text checks this. `card` is NULL

@@ -9,7 +9,7 @@ import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { story } from '../../lib/story.mjs';
 import { Guest, addPerson, ask, enable, must, operate, startTeam } from '../../lib/team.mjs';
-import { deadline } from '../../lib/wait.mjs';
+import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const step = story("a customer's tool gets a guest bot", limit);
@@ -37,7 +37,7 @@ async function continueBy(command, file) {
 }
 
 before(async () => {
-  cluster = await startTeam();
+  cluster = await startTeam({ options: ['--chat-mention-all', 'managers'] });
   site = await Site.open(null, cluster);
   node = site.node;
   kari = await addPerson(cluster, 'kari', { role: 'admin' });
@@ -121,6 +121,33 @@ step('on pages, only a warned manager brings guests and a reading bot together',
   await add(member, 'desk', 'plain');
   assert.equal(await has('desk', 'plain'), true, 'it cannot read');
   await must(node, 'PUT /api/rooms/acme/members/helper', ola);
+});
+
+step('it follows the limits on @all and announcements, unlike an ordinary bot', async () => {
+  const ordinary = await site.cli('bots', 'add', 'alarm', '--read');
+  await must(node, 'POST /api/rooms', kari, { name: 'news', members: ['builds', 'alarm'] });
+  const post = (bot, text) =>
+    must(node, 'POST /api/chat.postMessage', bot, { channel: 'news', text });
+  for (const bot of [ordinary, token]) await post(bot, '<!channel>');
+  const history = () => must(node, 'GET /api/conversations.history?channel=news', ordinary);
+  const notifies = async () => (await history()).messages.map(one => one.text === '<!channel>');
+  await becomes(notifies, [false, true]);
+  await must(node, 'PATCH /api/rooms/news', kari, { announcement: true });
+  assert.equal(await hook('news'), 403);
+  assert.equal((await post(ordinary, 'built')).ok, true);
+});
+
+step('an administrator removes it from all rooms, and the log shows that', async () => {
+  await must(node, 'POST /api/rooms', ola, { name: 'Deal', private: true, members: ['ticked'] });
+  const browser = await new Guest(node).signIn('kari');
+  const hidden = /Private rooms that you are not in: 1/;
+  assert.match((await browser.open('/-/admin?show=bots')).html, hidden);
+  const { html } = await browser.post({ do: 'remove-from-rooms', name: 'ticked', login: 'ticked' });
+  assert.match(html, /The guest is in no room now/);
+  assert.doesNotMatch(html, hidden);
+  const log = async () => JSON.stringify(await operate(cluster, 'GET /api/audit'));
+  await until('it is logged', async () => /kari removed ticked from/.test(await log()));
+  assert.equal((await ask(node, 'DELETE /api/accounts/plain/rooms', kari)).status, 409);
 });
 
 step('it stays a guest after a restart and a restore', async () => {
