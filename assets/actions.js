@@ -70,7 +70,7 @@ export class Actions {
 
   /** The rows of a message's menu. @param {HTMLElement} line @returns {MenuRow[]} */
   menu(line) {
-    const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = mayWrite && Lines.isOwn(line);
+    const box = this.boxOf(line), number = Lines.number(line), mayWrite = !!box.area, isOwn = Lines.isOwn(line);
     const hasBox = box.lines === line.parentElement; // the room's box may be hidden behind the pins
     const hasThreads = mayWrite && Actions.haveThreads, isPinned = !!line.querySelector(".pinned");
     const mayPost = !document.getElementById("audience"); // in an announcement room, few may
@@ -81,7 +81,7 @@ export class Actions {
     /** @type {[unknown, ...MenuRow][]} */
     const rows = [
       // Translators: a verb in a message's menu.
-      [isOwn && hasBox, tr("Edit"), () => this.edit(line)],
+      [isOwn && mayWrite && hasBox, tr("Edit"), () => this.edit(line)],
       // Translators: a verb in a message's menu.
       [hasThreads && hasBox && (mayPost || box.isThread), tr("Quote"), () => this.quote(line)],
       // Translators: verbs in a message's menu.
@@ -89,7 +89,7 @@ export class Actions {
       [line.querySelector(".re"), tr("Who reacted"), () => this.reactions.list(line)],
       [People.haveAccounts && hasBox && (!box.isThread || mayWait), tr("Mark unread"), () => this.markUnread(line.id)],
       [People.haveAccounts, isSaved ? tr("Mark as done") : tr("Save for later"),
-        () => box.outbox.add(room, isSaved ? "no" : "0", { kind: "later_set", about: number, panel: box.thread })],
+        () => box.change("later_set", number, isSaved ? "no" : "0", room)],
       [People.haveAccounts, tr("Remind me"), () => this.remindOf(room, number)],
       // Translators: a verb: send a message on to another room.
       [true, tr("Forward"), () => this.onForward(line, link)],
@@ -147,7 +147,7 @@ export class Actions {
 
   /** @param {HTMLElement} line */
   async remove(line) {
-    if (await Box.mayRemove(Lines.text(line))) this.boxOf(line).change("message_removed", Lines.number(line), "");
+    if (await Box.mayRemove(Lines.text(line))) this.boxOf(line).change("message_removed", Lines.number(line), "", Actions.room);
   }
 
   /** @param {HTMLElement} line @param {string} text @param {string} done */

@@ -363,8 +363,9 @@ export class Box {
     else this.text += text; // another tab has withdrawn the message
   }
 
-  /** @param {string} kind @param {number} about @param {string} text */
-  change(kind, about, text) { this.outbox.add(this.room ?? "", text, { kind, about, panel: this.thread }); }
+  /** @param {string} kind @param {number} about @param {string} text
+   * @param {string} [room]  for a page that can only be read, and so has no form */
+  change(kind, about, text, room = "") { this.outbox.add(this.room || room, text, { kind, about, panel: this.thread }); }
 
   /** @param {string} quote */
   static async mayRemove(quote) {

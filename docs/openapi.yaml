@@ -145,7 +145,8 @@ paths:
           description: |
             `not_yours`: only the author can do that. `foreign_origin`: a page of another site sent
             the request. `announcement_only`: only this room's managers can pin and describe. For a
-            room's settings also `not_manager` and `forbidden`
+            room's settings also `not_manager` and `forbidden`. `no_shared_room`: the guests of this
+            conversation share no room
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':
           description: |
@@ -318,6 +319,7 @@ paths:
         '403':
           description: |
             `announcement_only`: only this room's managers and bots can post outside threads.
+            `no_shared_room`: the guests of this conversation share no room.
             `foreign_origin`: a page of another site sent the request
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
         '404':

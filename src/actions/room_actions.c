@@ -304,8 +304,7 @@ static bool check_introductions(struct task *task, const struct id_list *people)
         }
     }
     if (parting_applies(accounts, people->ids, people->count))
-        return task_fail(task, 403, "forbidden", "members",
-                         N_("Guests can talk without a member only while they share a room."));
+        return task_reject(task, CHAT_PARTED);
     return true;
 }
 

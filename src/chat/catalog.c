@@ -91,6 +91,14 @@ static void add_listed_name(struct buf *out, struct slice name)
     if (may_turn) buf_append(out, (const unsigned char[]){0xe2, 0x81, 0xa9}, 3);
 }
 
+bool card_hides_person(const struct room_card *card, const struct accounts *accounts,
+                       const struct sender_id *reader, const struct sender_id *person)
+{
+    const struct account *account = accounts_find(accounts, person);
+    return !reader_sees_person(accounts_find(accounts, reader), account) &&
+           account_membership(account, &card->id) != NULL;
+}
+
 void card_add_title(struct buf *out, const struct room_card *card, const struct accounts *accounts,
                     const struct sender_id *reader, uint8_t language)
 {
@@ -103,6 +111,9 @@ void card_add_title(struct buf *out, const struct room_card *card, const struct 
         const struct account *account = accounts_find(accounts, (const void *)(people.at + at));
         if (account == NULL || (sender_id_equal(&account->id, reader) && !is_alone)) continue;
         struct slice name = shown_name(account_name(account), language);
+        if (card_hides_person(card, accounts, reader, &account->id))
+            /* Translators: in place of the name of a guest who shares no room with the reader. */
+            name = slice_from(tr(language, "Former contact"));
         if (count++ > 0) buf_add(out, slice_from(trc(language, "between names", ", ")));
         LOCAL_BUF(listed, 2 * NAME_MAX_BYTES);
         if (people.len == 2 * sizeof *reader)

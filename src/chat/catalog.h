@@ -67,6 +67,10 @@ const struct room_card *catalog_find_typed(const struct catalog *catalog,
                                            bool *is_ambiguous);
 
 struct accounts;
+/* Is the person in this room, but hidden from the reader? That happens only in a parted
+ * conversation (parting.h). */
+bool card_hides_person(const struct room_card *card, const struct accounts *accounts,
+                       const struct sender_id *reader, const struct sender_id *person);
 /* Appends "#lobby", a private room's title, or the people of a direct conversation without the
  * reader. */
 void card_add_title(struct buf *out, const struct room_card *card, const struct accounts *accounts,

@@ -43,7 +43,7 @@ struct membership {
     uint64_t since;                /* number of the event by which the account joined */
     uint64_t joined_at, hidden_at; /* how many messages the room had then */
     unsigned flags;
-    bool is_parted; /* it gives no access for now (parting.h); not stored */
+    bool is_parted; /* read-only, and gives no sight (parting.h); not stored */
 };
 
 /* The messages of the room that notify: "all", "mentions" or "nothing". */

@@ -1,21 +1,6 @@
 #include "chat/parting.h"
 
-#include <stdlib.h>
-
-#include "base/mem.h"
-#include "chat/room.h"
-
-struct conversation {
-    struct room_id room; /* first, for id_compare */
-    struct sender_id people[DIRECT_PEOPLE_MAX];
-    size_t count;
-    bool is_parted;
-};
-
-struct review { /* the conversations whose marks may be wrong */
-    struct conversation *all;
-    size_t count, capacity;
-};
+#include "chat/catalog.h"
 
 /* ---- the rule ---- */
 
@@ -54,44 +39,27 @@ bool parting_separates(const struct account *one, const struct account *other)
     return false;
 }
 
+bool parting_closes(const struct account *account, const struct room_id *room)
+{
+    const struct membership *membership = account_membership(account, room);
+    return membership != NULL && membership->is_parted;
+}
+
+bool parting_refuses(const struct accounts *accounts, const struct command *command)
+{
+    if (!room_is_private(command->room) || command->kind == EVENT_ROOM_CREATED ||
+        kind_has(command->kind, KIND_IN_ARCHIVE))
+        return false;
+    struct room_id room = room_id_of(command->room);
+    return parting_closes(accounts_find(accounts, &command->sender_id), &room);
+}
+
 /* ---- the marks ---- */
 
-/* Adds the conversations that the account has joined by the event `since`, or later. */
-static void review_add(struct review *review, const struct account *account, uint64_t since)
-{
-    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
-        const struct membership *own = &account->memberships[i];
-        bool may_change = own->is_parted || (account_is_guest(account) && is_direct(own));
-        if (!may_change || own->since < since) continue;
-        review->all = mem_room(review->all, review->count, &review->capacity, sizeof *review->all);
-        review->all[review->count++] = (struct conversation){.room = own->room};
-    }
-}
-
-static void review_sort(struct review *review)
-{
-    size_t kept = 1;
-    qsort(review->all, review->count, sizeof *review->all, id_compare);
-    for (size_t i = 1; i < review->count; i++)
-        if (id_compare(&review->all[i], &review->all[kept - 1]) != 0)
-            review->all[kept++] = review->all[i];
-    review->count = kept;
-}
-
-static struct conversation *review_find(const struct review *review, const struct membership *own)
-{
-    if (!is_direct(own)) return NULL;
-    return bsearch(&own->room, review->all, review->count, sizeof *review->all, id_compare);
-}
-
-static void list_person(struct review *review, const struct account *account)
-{
-    for (size_t i = 0; i < account->memberships_count; i++) {
-        struct conversation *found = review_find(review, &account->memberships[i]);
-        if (found != NULL && found->count < DIRECT_PEOPLE_MAX)
-            found->people[found->count++] = account->id;
-    }
-}
+struct review {
+    struct chat *chat;
+    struct id_list copied; /* accounts that no other thread has yet, so they can be changed */
+};
 
 static struct shared *copy_of(const struct account *account)
 {
@@ -104,44 +72,54 @@ static struct shared *copy_of(const struct account *account)
     return bytes;
 }
 
-/* Other threads may be reading the account, so a copy gets the new marks. */
-static void mark(struct accounts **accounts, const struct review *review,
-                 const struct account *account)
+static void mark(struct review *review, const struct sender_id *id, const struct room_id *room,
+                 bool is_parted)
 {
-    struct shared *copy = NULL;
-    for (size_t i = 0; i < account->memberships_count; i++) {
-        const struct conversation *found = review_find(review, &account->memberships[i]);
-        if (found == NULL || found->is_parted == account->memberships[i].is_parted) continue;
-        if (copy == NULL) copy = copy_of(account);
-        account_of(copy)->memberships[i].is_parted = found->is_parted;
+    struct accounts **accounts = &review->chat->accounts;
+    const struct account *account = accounts_find(*accounts, id);
+    if (parting_closes(account, room) == is_parted) return;
+    ptrdiff_t place = account_membership(account, room) - account->memberships;
+    if (!id_list_has(&review->copied, id)) {
+        accounts_put(accounts, copy_of(account));
+        id_list_put(&review->copied, id);
     }
-    if (copy != NULL) accounts_put(accounts, copy);
+    accounts_find(*accounts, id)->memberships[place].is_parted = is_parted;
 }
 
-/* Corrects the marks, and frees the review's list. */
-static void review_finish(struct review *review, struct accounts **accounts)
+/* An erased person or a removed bot is still on the card, but no longer counts. */
+static void review_room(struct review *review, struct room_id room)
 {
-    const struct account *account;
-    if (review->all == NULL) return;
-    review_sort(review);
-    for (size_t place = 0; (account = accounts_next(*accounts, NULL, NULL, &place)) != NULL;)
-        list_person(review, account);
-    for (size_t i = 0; i < review->count; i++) {
-        struct conversation *one = &review->all[i];
-        one->is_parted = parting_applies(*accounts, one->people, one->count);
-    }
-    for (size_t place = 0; (account = accounts_next(*accounts, NULL, NULL, &place)) != NULL;)
-        mark(accounts, review, account);
-    mem_free(review->all);
+    const struct chat *chat = review->chat;
+    const struct room_card *card = catalog_find_id(chat->catalog, &room);
+    if (card == NULL) return;
+    const struct sender_id *listed = (const void *)card->state.people.at;
+    struct sender_id people[DIRECT_PEOPLE_MAX] = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < card->state.people.len / sizeof *listed && i < DIRECT_PEOPLE_MAX; i++)
+        if (account_membership(accounts_find(chat->accounts, &listed[i]), &room) != NULL)
+            people[count++] = listed[i];
+    bool is_parted = parting_applies(chat->accounts, people, count);
+    for (size_t i = 0; i < count; i++)
+        mark(review, &people[i], &room, is_parted);
 }
 
-void parting_mark_all(struct accounts **accounts)
+static void review_account(struct review *review, struct sender_id id)
 {
-    struct review review = {.count = 0};
+    const struct account *account = accounts_find(review->chat->accounts, &id);
+    for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
+        const struct membership *own = &account->memberships[i];
+        if (!own->is_parted && !(is_direct(own) && account_is_guest(account))) continue;
+        review_room(review, own->room);
+        account = accounts_find(review->chat->accounts, &id); /* a copy may have replaced it */
+    }
+}
+
+void parting_mark_all(struct chat *chat)
+{
+    struct review review = {.chat = chat};
     const struct account *account;
-    for (size_t place = 0; (account = accounts_next(*accounts, NULL, NULL, &place)) != NULL;)
-        review_add(&review, account, 0);
-    review_finish(&review, accounts);
+    for (size_t place = 0; (account = accounts_next(chat->accounts, NULL, NULL, &place)) != NULL;)
+        if (account_is_guest(account)) review_account(&review, account->id);
 }
 
 /* Afterwards the table does not show which conversations the event has affected. */
@@ -152,19 +130,19 @@ static bool may_end_memberships(const struct accounts *accounts, const struct ev
            account_is_bot(accounts_find(accounts, &event->account));
 }
 
-void parting_follow(struct accounts **accounts, const struct event *event)
+void parting_follow(struct chat *chat, const struct event *event)
 {
     enum event_kind kind = general_kind(event->kind);
-    if (may_end_memberships(*accounts, event)) {
-        parting_mark_all(accounts);
-    } else if (kind == EVENT_ROOM_CREATED || kind == EVENT_MEMBERS_ADDED ||
-               kind == EVENT_MEMBER_REMOVED || kind == EVENT_ROLE_SET) {
-        struct review review = {.count = 0};
+    struct review review = {.chat = chat};
+    if (may_end_memberships(chat->accounts, event)) {
+        parting_mark_all(chat);
+    } else if (kind == EVENT_ROOM_CREATED) {
+        review_room(&review, room_id_of(event->room));
+    } else if (kind == EVENT_MEMBERS_ADDED || kind == EVENT_MEMBER_REMOVED ||
+               kind == EVENT_ROLE_SET) {
         struct id_list subjects;
-        uint64_t since = kind == EVENT_ROOM_CREATED ? event->number : 0;
         account_subjects(&subjects, event);
         for (size_t i = 0; i < subjects.count; i++)
-            review_add(&review, accounts_find(*accounts, &subjects.ids[i]), since);
-        review_finish(&review, accounts);
+            review_account(&review, subjects.ids[i]);
     }
 }

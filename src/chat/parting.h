@@ -1,18 +1,22 @@
-/* A direct conversation of guests alone is parted while two of them share no room. It is then
- * hidden from all its people, and does not let them see each other. Nothing is deleted.
+/* A direct conversation of guests alone is parted while two of them share no room. Its people can
+ * then only read it, like an archived room, and it does not let them see each other.
  *
- * This module sets `is_parted` in their memberships, so that a read check needs only its reader's
- * account. The mark follows from the table of accounts, and is never stored. Pure.
+ * This module sets `is_parted` in their memberships, so that reader_sees_person needs only two
+ * accounts. The mark follows from the accounts and the catalog, and is never stored. Pure.
  */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/chat.h"
 
 /* Would a conversation of these people be parted? */
 bool parting_applies(const struct accounts *accounts, const struct sender_id *people, size_t count);
 /* Is one of them in a parted conversation with the other? */
 bool parting_separates(const struct account *one, const struct account *other);
+/* Is the room a parted conversation of this account, which may be NULL? */
+bool parting_closes(const struct account *account, const struct room_id *room);
+/* Would the command write in a parted conversation? */
+bool parting_refuses(const struct accounts *accounts, const struct command *command);
 
-/* Sets all marks, after the table was loaded. */
-void parting_mark_all(struct accounts **accounts);
-/* Updates the marks after accounts_apply has applied this event. */
-void parting_follow(struct accounts **accounts, const struct event *event);
+/* Sets all marks, after the accounts and the catalog were loaded. */
+void parting_mark_all(struct chat *chat);
+/* Updates the marks after the accounts and the catalog have got this event. */
+void parting_follow(struct chat *chat, const struct event *event);

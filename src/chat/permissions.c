@@ -50,7 +50,6 @@ bool reader_sees_id(const struct account *reader, const struct room_id *room, bo
 {
     if (!needs_membership(reader, is_private)) return true;
     const struct membership *membership = account_membership(reader, room);
-    if (membership != NULL && membership->is_parted) return false;
     return membership != NULL && ((membership->flags & MEMBERSHIP_PRIVATE) != 0) == is_private;
 }
 
@@ -75,7 +74,6 @@ bool has_lost_a_room(const struct accounts *before, const struct accounts *after
     if (account_is_guest(is) && !account_is_guest(was)) return true;
     for (size_t i = 0; was != is && was != NULL && i < was->memberships_count; i++) {
         const struct membership *membership = &was->memberships[i];
-        if (membership->is_parted) continue;
         if (!reader_sees_id(is, &membership->room, (membership->flags & MEMBERSHIP_PRIVATE) != 0))
             return true;
     }

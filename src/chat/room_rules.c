@@ -323,10 +323,10 @@ static enum chat_rejection judge_guest(const struct judging *judging)
     enum event_kind kind = command->kind;
     if (kind == EVENT_ROOM_CREATED)
         return unless(command_opens_direct(command), CHAT_NOT_FOR_GUESTS);
-    if (judging->card == NULL) return CHAT_NO_ROOM;
-    const struct membership *own = account_membership(judging->sender, &judging->card->id);
-    bool is_excused = own != NULL && own->is_parted && ignores_parting(judging);
-    if (!is_excused && !reader_sees_room(judging->sender, judging->card->key)) return CHAT_NO_ROOM;
+    if (judging->card == NULL || !reader_sees_room(judging->sender, judging->card->key))
+        return CHAT_NO_ROOM;
+    if (!ignores_parting(judging) && parting_refuses(judging->chat->accounts, command))
+        return CHAT_PARTED;
     return unless(event_kinds[kind].subject != SUBJECT_ROOM && kind != EVENT_MEMBERS_ADDED,
                   CHAT_NOT_FOR_GUESTS);
 }

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/markup/groups.h"
+#include "chat/parting.h"
 #include "chat/room_rules.h"
 #include "pages/bot_marks.h"
 #include "pages/directory.h"
@@ -423,7 +424,8 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
     view->placeholder = arena_move(arena, &text);
     if (card != NULL) {
         my_room_describe(&view->shown, live, card, arena);
-        fill_absent(view, live, card, arena);
+        view->is_parted = parting_closes(page_account(live), &card->id);
+        if (!view->is_parted) fill_absent(view, live, card, arena);
         view->is_restricted = is_restricted(live, card);
         view->is_archived = card->state.is_archived;
         if (card->state.is_announcement && !view->is_archived) {

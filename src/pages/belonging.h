@@ -38,6 +38,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct mark_switch star, mute;
     const char *leaving; /* the warning before the reader leaves, or NULL */
     bool is_archived, may_join, is_member, may_leave, may_hide;
+    bool is_parted;     /* see chat/parting.h */
     bool is_audience;   /* it is an announcement room, in which the reader may not post */
     bool is_announcer;  /* it is such a room, and the reader may post */
     bool is_restricted; /* the reader may not mention everybody */

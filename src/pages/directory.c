@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/markup/groups.h"
+#include "chat/parting.h"
 #include "chat/room_rules.h"
 #include "pages/lists.h"
 
@@ -148,6 +149,7 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query)
 static bool is_closed(const struct live *live, const struct room_card *card)
 {
     if (card->state.is_archived) return slice_equal(card->key, route_room(live->route));
+    if (parting_closes(page_account(live), &card->id)) return true;
     return !room_lets_post(page_accounts(live->host), card, page_account(live));
 }
 

@@ -24,12 +24,14 @@ static unsigned flags_of(const struct membership *membership)
 
 /* ---- the list ---- */
 
-static const struct account *find_partner(const struct live *live, struct slice people)
+static const struct account *find_partner(const struct live *live, const struct room_card *card)
 {
-    const struct sender_id *ids = (const void *)people.at;
-    if (people.len != 2 * sizeof *ids) return NULL;
-    return accounts_find(page_accounts(live->host),
-                         &ids[sender_id_equal(ids, &live->session->principal.id)]);
+    const struct accounts *accounts = page_accounts(live->host);
+    const struct sender_id *ids = (const void *)card->state.people.at;
+    if (card->state.people.len != 2 * sizeof *ids) return NULL;
+    const struct sender_id *reader = &live->session->principal.id;
+    const struct sender_id *other = &ids[sender_id_equal(ids, reader)];
+    return card_hides_person(card, accounts, reader, other) ? NULL : accounts_find(accounts, other);
 }
 
 static const char *guest_label(const struct live *live, struct slice people)
@@ -63,7 +65,7 @@ void my_room_describe(struct my_room *room, const struct live *live, const struc
                                                                    : "sign icon i-user";
     room->kind = "";
     room->label = guest_label(live, card->state.people);
-    room->partner = find_partner(live, card->state.people);
+    room->partner = find_partner(live, card);
     if (room->partner == NULL) return;
     buf_reset(&title);
     picture_add(&title, page_accounts(live->host), &room->partner->id, room->name);
@@ -171,7 +173,6 @@ static struct gathering gather_all(struct my_rooms *mine, const struct live *liv
                                   .rooms = arena_take(&mine->arena, most * sizeof(struct my_room))};
     for (size_t i = 0; i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];
-        if (membership->is_parted) continue;
         gather(&gathering, catalog_find_id(catalog, &membership->room), membership);
     }
     for (size_t i = 0; i < summary->count; i++) {

@@ -63,7 +63,6 @@ static bool look(struct looking *looking, const struct inbox_reader *reader, uin
     if (row == NULL) return false;
     const struct membership *membership = account_membership(reader->account, &row->id);
     if (membership == NULL && !may_read(reader, row)) return false;
-    if (membership != NULL && membership->is_parted) return false;
     *looking = (struct looking){.reader = reader,
                                 .tables = reader->projections->tables,
                                 .room = row,

@@ -105,7 +105,6 @@ static int restore_accounts(struct event_store *store, struct chat *chat)
     int rv = code_of(mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn));
     if (rv != 0) return rv;
     rv = accounts_table_read(txn, &chat->accounts);
-    if (rv == 0) parting_mark_all(&chat->accounts);
     int committed = code_of(mdb_txn_commit(txn)); /* keeps the table's handle */
     return rv == 0 ? committed : rv;
 }
@@ -131,6 +130,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     event_reader_close(reader);
     if (rv == 0) rv = restore_accounts(store, chat);
     if (rv == 0) chat_update_catalog(chat);
+    if (rv == 0) parting_mark_all(chat);
     if (rv == ERR_UNREADABLE)
         return damaged(errmsg,
                        "an event cannot be read; livetea verify says which, and what to do");

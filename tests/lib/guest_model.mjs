@@ -70,8 +70,10 @@ export class GuestModel {
     return this.people.at(-1);
   }
 
+  /* A direct conversation names its people only through its messages. */
   addRoom(fields, members) {
-    this.rooms.push({ ...fields, members: new Set(members), named: new Set(members) });
+    const named = new Set(fields.isDirect ? [] : members);
+    this.rooms.push({ ...fields, members: new Set(members), named });
     this.#learn();
     return this.rooms.at(-1);
   }

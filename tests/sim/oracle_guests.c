@@ -27,7 +27,6 @@ static bool is_parted(const struct oracle *oracle, size_t room)
 
 bool oracle_may_read(const struct oracle *oracle, const struct oracle_person *person, size_t room)
 {
-    if (is_parted(oracle, room)) return false;
     return person->in[room].since != 0 || (!oracle->rooms[room].is_private && !person->is_guest);
 }
 
@@ -93,6 +92,12 @@ static bool is_open_to_guests(const struct event *event)
     }
 }
 
+static bool is_writing(enum event_kind kind)
+{
+    return kind == EVENT_MESSAGE_SENT || kind == EVENT_MESSAGE_EDITED ||
+           kind == EVENT_MESSAGE_PINNED || kind == EVENT_REACTION_CHANGED;
+}
+
 const char *oracle_broken_rule(const struct oracle *oracle, const struct event *event, size_t room)
 {
     const struct oracle_person *sender = find(oracle, &event->sender_id);
@@ -101,8 +106,8 @@ const char *oracle_broken_rule(const struct oracle *oracle, const struct event *
     if (sender->is_guest && !is_open_to_guests(event)) return "a guest has managed a room";
     if (sender->is_guest && kind != EVENT_ROOM_CREATED && sender->in[room].since == 0)
         return "a guest has acted outside their rooms";
-    if (sender->is_guest && event->version >= FORMAT_PARTED_GUESTS && is_parted(oracle, room))
-        return "a guest has acted in a parted conversation";
+    if (is_writing(kind) && event->version >= FORMAT_PARTED_GUESTS && is_parted(oracle, room))
+        return "a guest has written in a parted conversation";
     if (event_kinds[kind].author == BY_MANAGER && !manages(oracle, sender, room))
         return "somebody who does not manage the room has changed it";
     for (struct slice rest = slice_skip(event->body, kind == EVENT_MANAGER_SET ? 1 : 0);

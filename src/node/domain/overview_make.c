@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "chat/changes.h"
 #include "chat/file_names.h"
+#include "chat/parting.h"
 #include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "pages/markup.h"
@@ -123,6 +124,14 @@ static size_t room_people_max(const struct overview_input *input)
     return room_max;
 }
 
+/* All readers of a room get the same list, so a parted conversation lists nobody. */
+static bool is_parted(const struct chat *chat, struct slice room, const struct present *person)
+{
+    if (!room_is_private(room)) return false;
+    struct room_id id = room_id_of(room);
+    return parting_closes(accounts_find(chat->accounts, &person->sender_id), &id);
+}
+
 static void fill_people(struct overview *overview, const struct overview_input *input,
                         size_t room_max, size_t max)
 {
@@ -132,6 +141,7 @@ static void fill_people(struct overview *overview, const struct overview_input *
         size_t all = presence_list(input->presence, room, here, room_max);
         size_t count = all < room_max ? all : room_max;
         for (size_t k = 0; k < count && overview->people_count < max; k++) {
+            if (is_parted(input->chat, room, &here[k])) break;
             struct overview_person *person = &overview->people[overview->people_count++];
             *person = (struct overview_person){.here = (uint32_t)all,
                                                .room_len = (uint8_t)room.len,

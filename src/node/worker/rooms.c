@@ -845,17 +845,47 @@ static bool quotes_renamed(struct rooms *rooms, const struct room *room,
     return result;
 }
 
+struct note_search {
+    struct room *room;
+    const struct notes *notes;
+    const struct accounts *before;
+};
+
+/* Returns true for a reply that only its thread shows, because a note is above a later message. */
+static bool renew_notes_above(void *owner, const struct event *message, struct slice bytes)
+{
+    const struct note_search *search = owner;
+    (void)bytes;
+    if (!is_shown_in_room(message, search->room->recent.gone_number)) return true;
+    if (notes_are_renamed(search->notes, search->before, message))
+        changed_of(search->room, message->number);
+    return false;
+}
+
+/* Sends the messages with changed notes again, also old ones that a reader has scrolled to. */
+static void renew_notes(struct room *room, const struct notes *notes, const struct accounts *before)
+{
+    struct note_search search = {room, notes, before};
+    struct event_reader *reader = room->rooms->thread->reader;
+    struct room_note note;
+    room->has_new_state = true; /* the notes below the last message are sent with the state */
+    mark(room->rooms, room);
+    for (size_t i = 0; i < room->recent.count; i++)
+        renew_notes_above(&search, &recent_at(&room->recent, i)->event, slice_of(""));
+    if (recent_whole(&room->recent) || event_reader_begin(reader, NULL) != 0) return;
+    for (size_t i = 0; room_state_note(notes->state, i, &note); i++)
+        (void)event_reader_after(reader, room->access, note.number - 1, PAGE_MESSAGES,
+                                 renew_notes_above, &search);
+    event_reader_end(reader);
+}
+
 void rooms_rename(struct rooms *rooms, const struct accounts *before)
 {
     for (struct room *room = rooms->rooms; room != NULL; room = room->hh.next) {
         struct room_state state = room_state_read(shared_slice_or_empty(room->state));
         struct notes notes = {&state, rooms->thread->accounts,
                               room_id_of(room_access_name(room->access))};
-        bool is_in_notes = notes_are_renamed(&notes, before, NULL);
-        if (is_in_notes) { /* the notes below the last message are sent with the state */
-            room->has_new_state = true;
-            mark(rooms, room);
-        }
+        if (notes_are_renamed(&notes, before, NULL)) renew_notes(room, &notes, before);
         size_t shown = room->fresh_count < room->recent.count
                            ? room->recent.count - (size_t)room->fresh_count
                            : 0;
@@ -863,8 +893,7 @@ void rooms_rename(struct rooms *rooms, const struct accounts *before)
             const struct message *message = recent_at(&room->recent, i);
             if (!is_renamed(rooms, before, &message->event) &&
                 !quotes_renamed(rooms, room, before, &message->event) &&
-                !thread_marks_are_renamed(&message->event, before, rooms->thread->accounts) &&
-                !(is_in_notes && notes_are_renamed(&notes, before, &message->event)))
+                !thread_marks_are_renamed(&message->event, before, rooms->thread->accounts))
                 continue;
             bodies_forget(&room->bodies, &message->event);
             send_changed(rooms, room, message);

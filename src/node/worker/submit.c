@@ -8,6 +8,7 @@
 #include "chat/changes.h"
 #include "chat/file_tokens.h"
 #include "chat/markup/people.h"
+#include "chat/parting.h"
 #include "chat/room_rules.h"
 #include "chat/ts.h"
 #include "cluster/replicate/forward.h"
@@ -481,6 +482,16 @@ static bool posts_with_lapsed_role(const struct web_thread *thread, const struct
     return card != NULL && room_needs_admin(thread->accounts, card, command);
 }
 
+/* Applies the rules that the aggregate does not check, and lists the mentions. */
+static enum chat_rejection prepare(const struct web_thread *thread, struct command_msg *msg)
+{
+    if (posts_with_lapsed_role(thread, msg)) return CHAT_ANNOUNCEMENT_ONLY;
+    if (!has_format(thread, FORMAT_PARTED_GUESTS) &&
+        parting_refuses(thread->accounts, &msg->request.command))
+        return CHAT_PARTED;
+    return find_mentions(thread, msg) ? CHAT_ACCEPTED : CHAT_MENTIONS_FULL;
+}
+
 static void send_checked(struct web_thread *thread, struct command_msg *msg)
 {
     int rv = look_in_store(thread, msg);
@@ -495,11 +506,10 @@ static void send_checked(struct web_thread *thread, struct command_msg *msg)
         web_thread_send_response(thread, &msg->msg);
         return;
     }
-    bool is_lapsed = posts_with_lapsed_role(thread, msg);
-    if (is_lapsed || !find_mentions(thread, msg)) {
-        msg->response = (struct command_response){.kind = RESPONSE_REJECTED,
-                                                  .rejection = is_lapsed ? CHAT_ANNOUNCEMENT_ONLY
-                                                                         : CHAT_MENTIONS_FULL};
+    enum chat_rejection rejection = prepare(thread, msg);
+    if (rejection != CHAT_ACCEPTED) {
+        msg->response =
+            (struct command_response){.kind = RESPONSE_REJECTED, .rejection = rejection};
         web_thread_send_response(thread, &msg->msg);
         return;
     }

@@ -116,6 +116,7 @@ const fits = (who, room) => !who.customer || who.customer === room.customer;
 const namedRooms = () => model.rooms.filter(room => room.name);
 const places = () => namedRooms().flatMap(room => people.map(who => ({ who, room })));
 
+const newName = who => `${who.first} ${model.addWord('Surname', { person: who })}`;
 const openMessages = () => model.messages.filter(({ room }) => !model.isParted(room));
 
 /* Mentions everybody by their first name, but never introduces one customer to the other. */
@@ -241,6 +242,7 @@ async function slip(opensConversation) {
   await write(rival, room);
   await rename(room);
   for (const one of [who, rival]) {
+    await change(one, 'PATCH /api/me', { name: newName(one) });
     await setStatus(one);
     if (!direct) continue;
     const what = `POST /api/rooms/${direct.key}/messages`;
@@ -373,8 +375,7 @@ async function addPeople() {
     cast.map(async part => {
       const who = model.addPerson({ ...part, received: [] });
       who.login = model.addWord('login', { person: who });
-      const name = `${who.first} ${model.addWord('Surname', { person: who })}`;
-      who.token = await addPerson(cluster, who.login, { name, role: who.role });
+      who.token = await addPerson(cluster, who.login, { name: newName(who), role: who.role });
       who.cookie = (await new Guest(node).signIn(who.login)).cookie;
       who.device = await subscribe(node, who.token, service);
       const { id } = await must(node, 'GET /api/me', who.token);

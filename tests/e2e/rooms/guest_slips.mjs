@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { attribute, tags } from '../../lib/html.mjs';
-import { Guest, addPerson, ask, must, startTeam } from '../../lib/team.mjs';
+import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
 import { becomes, until } from '../../lib/wait.mjs';
 
 let cluster, far;
@@ -124,68 +124,146 @@ test('the lines about a guest go with them, also on open pages', async t => {
   }
 });
 
-test('a conversation of guests is hidden while they share no room', async t => {
-  await addGuest('egon');
-  await api('kari', 'PUT /api/rooms/acme/members/egon');
-  const { room } = await api('ann', 'POST /api/direct', { with: ['egon'] });
+test('the lines about a guest also go from older messages on an open page', async t => {
+  await addGuest('dina');
+  await api('kari', 'POST /api/rooms', { name: 'long', members: ['ann', 'dina'] });
+  const write = text => must(far, 'POST /api/rooms/long/messages', tokens.kari, { text });
+  const { number } = await write('first');
+  await Promise.all(Array.from({ length: 60 }, (_, i) => write(`later ${i}`)));
+  await cluster.level();
+  const view = await open(t, 'ann', '/long');
+  await view.push('older', { id: `m-${number + 1}` });
+  await until('an old line names her', () => view.html.includes('Guest dina'));
+  await api('kari', 'DELETE /api/rooms/long/members/dina');
+  await until('no line names her', () => !view.html.includes('Guest dina'));
+});
+
+/* Resolves to those of the paths that show Ann a match. */
+async function placesWith(pattern, paths) {
+  const found = [];
+  for (const path of paths) {
+    const answer = await (path.startsWith('/api/')
+      ? ask(far, `GET ${path}`, tokens.ann)
+      : browsers.ann.open(path));
+    assert.equal(answer.status, 200, path);
+    if (pattern.test(answer.html ?? answer.text)) found.push(path);
+  }
+  return found;
+}
+
+/* Adds a new guest to Ann's room. Resolves to the key of their conversation. */
+async function meet(login) {
+  await addGuest(login);
+  await api('kari', `PUT /api/rooms/acme/members/${login}`);
+  return (await api(login, 'POST /api/direct', { with: ['ann'] })).room;
+}
+
+test('a parted conversation shows nothing of a guest who never wrote there', async t => {
+  const room = await meet('finn');
+  const { number } = await api('ann', `POST /api/rooms/${room}/messages`, { text: 'sencha' });
+  await api('ann', `PUT /api/me/later/${number}`, {});
+  browsers.finn = await new Guest(cluster.nodes[0]).signIn('finn');
+  await open(t, 'finn', `/${room}`);
+  const views = [await open(t, 'ann', `/${room}/members`), await open(t, 'ann', '/')];
+  const here = async () =>
+    (await must(far, 'GET /api/rooms', tokens.ann)).rooms.find(one => one.room === room).here;
+  await becomes(here, 2);
+
+  await api('kari', 'DELETE /api/rooms/acme/members/finn');
+  await becomes(here, 0);
+  const traces = /\bfinn\b|Newname|Newstatus/;
+  for (const view of views) {
+    await until('the open page forgets him', () => !traces.test(view.html));
+    assert.match(view.html, /Former contact/);
+  }
+  await api('finn', 'PATCH /api/me', { name: 'Newname' });
+  await api('finn', 'PUT /api/me/status', { text: 'Newstatus' });
+  await views[0].push('person', { login: 'finn' });
+  const places = [
+    '/',
+    `/${room}/members`,
+    `/-/rooms/${room}`,
+    '/-/people',
+    '/-/later',
+    '/-/search?q=sencha',
+    '/api/rooms',
+    `/api/rooms/${room}/members`,
+    '/api/me/later',
+    '/api/events?kinds=all&after=0&limit=1000',
+  ];
+  await becomes(() => placesWith(traces, places), []);
+  assert.doesNotMatch(views.map(framesOf).join(), /Newname|Newstatus/);
+
+  await api('kari', 'PUT /api/rooms/acme/members/finn');
+  for (const view of views) await until('he is back', () => view.html.includes('Newname'));
+});
+
+test('a guest bot is parted from a guest in the same way', async () => {
+  await addGuest('greta');
+  const bot = { name: 'helper', guest: true, read: true };
+  tokens.helper = (await operate(cluster, 'POST /api/bots', bot)).token;
+  await cluster.level();
+  await api('kari', 'POST /api/rooms', { name: 'desk', members: ['greta', 'helper'] });
+  await api('greta', 'POST /api/direct', { with: ['helper'] });
+  const call = (method, body) => must(far, `POST /api/${method}`, tokens.helper, body);
+  const conversation = async () => (await call('conversations.list', { types: 'im' })).channels[0];
+  const { id: channel, user } = await conversation();
+
+  await api('kari', 'DELETE /api/rooms/desk/members/greta');
+  assert.doesNotMatch(JSON.stringify(await conversation()), /greta/);
+  assert.equal((await call('users.info', { user })).error, 'user_not_found');
+  assert.ok((await call('conversations.history', { channel })).ok);
+  assert.equal(
+    (await call('chat.postMessage', { channel, text: 'Hi' })).error,
+    'restricted_action',
+  );
+});
+
+test('a conversation of guests can only be read while they share no room', async t => {
+  const room = await meet('egon');
   const withMember = await api('egon', 'POST /api/direct', { with: ['kari'] });
   const messages = `/api/rooms/${room}/messages`;
   const { number } = await api('egon', `POST ${messages}`, { text: '@ann oolong' });
-  await api('egon', `POST ${messages}`, { text: 'more oolong', thread: number });
-  await api('ann', `PUT /api/me/later/${number}`, {});
-  const places = [
-    '/',
-    '/acme',
-    `/${room}`,
-    '/-/threads',
-    '/-/later',
-    '/-/search?q=oolong',
-    '/api/rooms',
-    '/api/me/unread',
-    '/api/me/later',
-    '/api/events?after=0',
-    messages,
-  ];
-  async function placesWithTraces() {
-    const found = [];
-    for (const path of places) {
-      const {
-        status,
-        text,
-        html = text,
-      } = await (path.startsWith('/api/')
-        ? ask(far, `GET ${path}`, tokens.ann)
-        : browsers.ann.open(path));
-      if (status === 200 && (html.includes(room) || /Guest egon|Newname/.test(html)))
-        found.push(path);
+  const reply = await api('egon', `POST ${messages}`, { text: 'a secret', thread: number });
+  async function assertReadOnly() {
+    const places = [
+      `/${room}`,
+      '/-/later',
+      '/api/search?q=oolong',
+      '/api/events?after=0&limit=1000',
+      messages,
+    ];
+    await becomes(() => placesWith(/ oolong/, places), places);
+    for (const [who, what, body] of [
+      ['ann', `POST ${messages}`, { text: 'hello' }],
+      ['egon', `POST ${messages}`, { text: 'hello', thread: number }],
+      ['egon', `PATCH ${messages}/${number}`, { text: 'hello' }],
+      ['ann', `PUT ${messages}/${number}/reactions/${encodeURIComponent('👍')}`],
+      ['ann', `PATCH ${messages}/${number}`, { pinned: true }],
+    ]) {
+      const { status, value } = await ask(far, what, tokens[who], body);
+      assert.deepEqual([status, value.error], [403, 'no_shared_room'], what);
     }
-    return found;
+    assert.equal(await statusOf('ann', 'POST /api/direct', { with: ['egon'] }), 404);
   }
-  await becomes(placesWithTraces, places);
-  const inside = await open(t, 'ann', `/${room}`);
-  const beside = await open(t, 'ann', '/acme');
+  const inside = await open(t, 'ann', `/${room}/thread/${number}`);
 
   await api('kari', 'DELETE /api/rooms/acme/members/egon');
-  for (const who of ['ann', 'egon'])
-    assert.equal(await statusOf(who, `POST ${messages}`, { text: 'hello' }), 404);
-  assert.equal(await statusOf('egon', `PATCH ${messages}/${number}`, { text: 'hello' }), 404);
-  assert.equal(await statusOf('ann', 'POST /api/direct', { with: ['egon'] }), 404);
-  await until('the open page leaves', () => framesOf(inside).includes('left_room'));
-  await until('the sidebar drops it', () => !beside.html.includes(room));
-  await api('egon', 'PATCH /api/me', { name: 'Newname' });
-  await api('egon', 'PUT /api/me/status', { text: 'Newstatus' });
+  await until('a line replaces the box', () => inside.html.includes('guests share no room'));
+  assert.doesNotMatch(inside.html, /<textarea|id="partner"/);
+  await api('ann', `PUT /api/me/later/${number}`, {});
+  await api('egon', `DELETE ${messages}/${reply.number}`);
+  await api('egon', `PATCH /api/rooms/${room}`, { muted: true, hidden: true });
   await api('egon', `POST /api/rooms/${withMember.room}/messages`, { text: 'hello' });
-  await beside.push('person', { login: 'egon' });
-  assert.doesNotMatch(framesOf(inside) + framesOf(beside), /Newname|Newstatus/);
-  assert.deepEqual(await placesWithTraces(), []);
+  await assertReadOnly();
 
   await far.stop();
   far.start();
   await cluster.ready();
   await cluster.level();
-  assert.deepEqual(await placesWithTraces(), []);
-  await api('kari', 'POST /api/direct', { with: ['ann', 'egon'] });
-  assert.equal(await statusOf('ann', 'POST /api/direct', { with: ['egon'] }), 403);
+  await assertReadOnly();
+  const again = await open(t, 'ann', `/${room}`);
   await api('kari', 'PUT /api/rooms/acme/members/egon');
-  assert.match((await browsers.ann.open(`/${room}`)).html, /oolong/);
+  await until('the box is back', () => again.html.includes('id="compose-form"'));
+  await api('ann', `POST ${messages}`, { text: 'hello' });
 });

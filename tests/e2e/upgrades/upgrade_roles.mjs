@@ -140,6 +140,20 @@ describe('an upgrade from 0.5.0', { skip: problem || (!old && noOldRelease) }, (
     assert.match(await feed(one, tokens.frida), /floor 22k/);
   });
 
+  test('only the new node refuses a message between guests who share no room', limit, async () => {
+    await must(one, 'POST /api/rooms', tokens.frida, { name: 'slip', members: ['agnes', 'zelda'] });
+    const { room } = await must(one, 'POST /api/direct', tokens.agnes, { with: ['zelda'] });
+    await must(one, 'DELETE /api/rooms/slip/members/zelda', tokens.frida);
+    const messages = `/api/rooms/${room}/messages`;
+    const send = node => ask(node, `POST ${messages}`, tokens.agnes, { text: 'Hello' });
+    const count = async node =>
+      (await ask(node, `GET ${messages}`, tokens.agnes)).value.messages?.length;
+    assert.equal((await send(one)).value.error, 'no_shared_room');
+    await becomes(() => count(two), 0);
+    assert.equal((await send(two)).status, 201);
+    await becomes(() => count(one), 1);
+  });
+
   test('what 0.5.0 would misread waits, whichever release leads', limit, async () => {
     for (const leader of [two, one]) {
       await transferTo(cluster, leader);
