@@ -139,15 +139,16 @@ static int read_table(struct tree *table, int fd, uint64_t rows, uint32_t *check
     return rv;
 }
 
-static int read_file(struct projections *projections, int fd)
+static int read_file(struct projections *projections, int fd, bool *has_other_version)
 {
     struct head head;
     uint32_t checksum = 0;
     uint64_t stored = 0;
     int rv = read_exactly(fd, &head, sizeof head, &checksum);
     if (rv != 0) return rv;
-    if (memcmp(head.magic, magic, sizeof magic) != 0 || head.version != PROJECTIONS_VERSION)
-        return ERR_FORMAT;
+    if (memcmp(head.magic, magic, sizeof magic) != 0) return ERR_FORMAT;
+    *has_other_version = head.version != PROJECTIONS_VERSION;
+    if (*has_other_version) return ERR_FORMAT;
     projections->number = head.number;
     projections->digest = head.digest;
     projections->has_accounts = head.has_accounts != 0;
@@ -161,9 +162,13 @@ static int read_file(struct projections *projections, int fd)
 int checkpoint_load(struct projections *projections, const char *path, struct errmsg *errmsg)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-    int rv = fd >= 0 ? read_file(projections, fd) : errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-    if (rv == ERR_FORMAT)
-        errmsg_set(errmsg, "%s is damaged, or was written by another release", path);
+    bool has_other_version = false;
+    int rv = fd < 0 && errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+    if (fd >= 0) rv = read_file(projections, fd, &has_other_version);
+    if (has_other_version)
+        errmsg_set(errmsg, "%s was written by another release", path);
+    else if (rv == ERR_FORMAT)
+        errmsg_set(errmsg, "%s is damaged", path);
     else if (rv != 0)
         errmsg_set(errmsg, "cannot read %s: %s", path, strerror(errno));
     if (fd >= 0) close(fd);
