@@ -196,6 +196,16 @@ describe('pages', () => {
     await isMarked(phone, id, 'none');
   });
 
+  test('an own message in an archive can be removed', limit, async () => {
+    await must(node, 'POST /api/rooms', kari, { name: 'closed' });
+    const { number } = await must(node, 'POST /api/rooms/closed/messages', kari, { text: 'oops' });
+    await must(node, 'PATCH /api/rooms/closed', kari, { archived: true });
+    await go(desk, '/closed');
+    await choose(`#m-${number}`, 'Remove');
+    await desk.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+    await desk.page.locator(`#m-${number}`, { hasText: 'removed' }).waitFor();
+  });
+
   test(
     'the form takes any time in the zone of the browser, and explains a bad one',
     limit,
