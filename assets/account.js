@@ -67,7 +67,8 @@ addEventListener("submit", event => {
   if (!form.closest(".forms, .door")) return;
   posted = form;
   const question = submitter?.dataset.confirm, about = submitter?.closest("li")?.querySelector("b")?.textContent;
-  const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(about ? `${about}: ${question}` : question);
+  const heading = tr("%s?", submitter?.textContent?.trim() ?? ""), text = about ? `${about}: ${question}` : question;
+  const isWanted = form.matches(".sign-out") ? mayLeave() : !question || confirm(`${heading}\n\n${text}`);
   // A double click must not send the form twice: the first may have used up its link.
   if (!isWanted || form.ariaBusy) event.preventDefault();
   else form.ariaBusy = "true";

@@ -62,7 +62,7 @@ export class Options {
   /** A person in any list. The value mentions them.
    * @param {import("./directory.js").Entry} entry @returns {Choice} */
   static person({ name, login, face, bot, guest }) {
-    const kind = bot ? tr("Bot") : tr("Guest");
+    const kind = bot && guest ? tr("Guest bot") : bot ? tr("Bot") : tr("Guest");
     const value = `@${login ?? name}`, detail = bot || guest ? `${value} · ${kind}` : login && value;
     return { value, icon: "i-user", label: name, detail, login, face };
   }

@@ -83,7 +83,7 @@ document.addEventListener("click", async event => {
   event.preventDefault();
   const { form, dataset, textContent, title } = button, name = textContent?.trim() ?? "";
   // Translators: makes a question of a button's label, such as "Leave room".
-  const question = { title: tr("%s?", name), text: dataset.confirm, yes: title || name, isBad: true };
+  const question = { title: tr("%s?", name), text: dataset.confirm, yes: title || name, isBad: !("harmless" in dataset) };
   const id = form?.id, action = form?.action;
   if (await Ask.show(question) === null) return;
   // The list may have changed meanwhile, and the client reuses its elements.

@@ -2,14 +2,60 @@
 
 enum { NAMED_MAX = 10, QUESTION_MAX = 16 * 1024 };
 
-/* Guests choose their own names, so each gets its login. */
+static bool note_message(void *owner, const struct event *event, struct slice bytes)
+{
+    bool *is_found = owner;
+    (void)event;
+    (void)bytes;
+    *is_found = true;
+    return false;
+}
+
+/* Reads the store, because the card's count may be a second old. Returns true if that fails. */
+static bool has_messages(const struct task *task, const struct room_card *card)
+{
+    const struct task_tables *tables = &task->tables;
+    struct room_access *room =
+        room_access_new(tables->accounts, tables->catalog, &task->actor, card->key);
+    if (room == NULL) return true;
+    bool is_found = false;
+    int rv = event_reader_begin(tables->reader, NULL);
+    if (rv == 0) {
+        rv = event_reader_before(tables->reader, room, 0, 1, note_message, &is_found);
+        event_reader_end(tables->reader);
+    }
+    room_access_unref(room);
+    return is_found || rv != 0;
+}
+
+/* Adds to `shared` the bots among `guests` that are in another room than `card`. */
+static void find_shared_bots(struct id_list *shared, const struct task *task,
+                             const struct room_card *card, const struct id_list *guests)
+{
+    for (size_t i = 0; i < guests->count; i++) {
+        const struct account *guest = accounts_find(task->tables.accounts, &guests->ids[i]);
+        if (!account_is_bot(guest)) continue;
+        for (size_t k = 0; k < guest->memberships_count; k++) {
+            const struct room_card *room =
+                catalog_find_id(task->tables.catalog, &guest->memberships[k].room);
+            if (room != NULL && room != card && !card_is_direct(room))
+                (void)id_list_put(shared, &guest->id);
+        }
+    }
+}
+
+/* Guests choose their own names, so each gets its login. A bot's name is its login. */
 static void add_names(struct buf *out, const struct task *task, const struct id_list *people)
 {
     for (size_t i = 0; i < people->count && i < NAMED_MAX; i++) {
         const struct account *account = accounts_find(task->tables.accounts, &people->ids[i]);
         if (i > 0) buf_add(out, slice_from(trc(task->language, "between names", ", ")));
-        buf_add(out, account_name(account));
-        buf_printf(out, " (@%s)", account->login);
+        if (account_is_bot(account)) {
+            buf_printf(out, "@%s", account->login);
+        } else {
+            buf_add(out, account_name(account));
+            buf_printf(out, " (@%s)", account->login);
+        }
     }
     if (people->count > NAMED_MAX) buf_printf(out, " +%zu", people->count - NAMED_MAX);
 }
@@ -51,13 +97,29 @@ static void warn_of_guests(struct buf *question, const struct task *task,
         else if (id_list_has(people, &account->id))
             (void)id_list_put(&joining, &account->id);
     }
-    if (joining.count == 0 || (present.count == 0 && !has_strangers(accounts, &joining))) return;
+    if (joining.count == 0) return;
+    struct id_list shared = {.count = 0};
+    find_shared_bots(&shared, task, card, &joining);
+    find_shared_bots(&shared, task, card, &present);
+    bool will_meet = present.count > 0 || has_strangers(accounts, &joining);
+    bool has_history = card != NULL && has_messages(task, card);
+    if (!will_meet && !has_history && shared.count == 0) return;
     /* Translators: %s names one guest or several. */
     add_warning(question, task, tr(task->language, "You are adding: %s."), &joining);
     /* Translators: %s names one guest or several. */
     add_warning(question, task, tr(task->language, "Already here: %s."), &present);
-    buf_printf(question, " %s",
-               tr(task->language, "These guests will see each other, and all messages here."));
+    if (will_meet)
+        buf_printf(question, " %s",
+                   tr(task->language, "These guests will see each other, and all messages here."));
+    else if (has_history)
+        buf_printf(question, " %s",
+                   tr(task->language, "Guests can read all earlier messages and files here, "
+                                      "including those of former guests."));
+    add_warning(question, task,
+                /* Translators: %s names one bot or several. */
+                tr(task->language, "Also in other rooms: %s. A bot's token reaches all its rooms, "
+                                   "so give each customer their own bot."),
+                &shared);
 }
 
 /* A token from before FORMAT_BOT_TALK has no recorded scope, so it may be one that reads. */
@@ -77,7 +139,6 @@ static bool warn_of_bots(struct buf *question, struct task *task, const struct r
     const struct account *reader = task_reader(task), *account;
     struct id_list bots = {.count = 0};
     bool has_guest = false, adds_guest = false, adds_bot = false;
-    if (account_is_guest(reader) || (card != NULL && card_is_direct(card))) return true;
     for (size_t place = 0; (account = accounts_next(accounts, reader, NULL, &place)) != NULL;) {
         bool is_present = card != NULL && account_membership(account, &card->id) != NULL;
         if (!account->is_active || !(is_present || id_list_has(people, &account->id))) continue;
@@ -107,7 +168,8 @@ static bool warn_of_bots(struct buf *question, struct task *task, const struct r
 
 void ask_first(struct task *task, const struct room_card *card, const struct id_list *people)
 {
-    if (!task->is_from_page) return;
+    if (!task->is_from_page || account_is_guest(task_reader(task))) return;
+    if (card != NULL && card_is_direct(card)) return; /* the chat refuses */
     LOCAL_BUF(question, QUESTION_MAX);
     warn_of_guests(&question, task, card, people);
     if (!warn_of_bots(&question, task, card, people)) return;

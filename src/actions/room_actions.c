@@ -318,7 +318,8 @@ static void plan_direct(struct task *task)
     if (catalog_find_for(task->tables.catalog, task_reader(task), task->room) != NULL ||
         !check_introductions(task, &people) || !check_places(task, &people, &id, true))
         return;
-    ask_first(task, NULL, &people);
+    /* A conversation of two introduces no guests, and gives a bot no room. */
+    if (people.count > 2) ask_first(task, NULL, &people);
     add_people(task, EVENT_ROOM_CREATED, task->room, &people)->may_be_done = true;
 }
 
@@ -412,12 +413,30 @@ static void add_manager(struct task *task, const struct account *account, bool i
     task_add_in(task, EVENT_MANAGER_SET, task->room, buf_slice(&body));
 }
 
+/* All members manage a private room without a creator, but only until the first appointment. So a
+ * member who appoints somebody else is appointed first. */
+static void keep_actor_manager(struct task *task, const struct room_card *card,
+                               const struct account *appointee)
+{
+    const struct accounts *accounts = task->tables.accounts;
+    const struct account *actor = task_reader(task);
+    if (actor == appointee || actor->role != ROLE_MEMBER || !room_takes_manager(appointee)) return;
+    if (room_is_private(card->key) && room_has_lost_creator(accounts, card) &&
+        accounts_count_managers(accounts, &card->id) == 0)
+        add_manager(task, actor, true);
+}
+
 /* It adds nobody, so an outdated page cannot bring back a person who was removed. */
 static void plan_set_manager(struct task *task)
 {
-    if (take_room(task) == NULL) return;
+    const struct room_card *card = take_room(task);
+    if (card == NULL) return;
     const struct account *account = find_member(task, task_field(task, "login"));
-    if (account != NULL) add_manager(task, account, params_flag(&task->params, "manager"));
+    if (account == NULL) return;
+    bool is_manager = params_flag(&task->params, "manager");
+    if (is_manager && account_membership(account, &card->id) != NULL)
+        keep_actor_manager(task, card, account);
+    add_manager(task, account, is_manager);
 }
 
 /* The chat would reject manager_set only after the person was added to the room. */
@@ -450,6 +469,7 @@ static void plan_put_member(struct task *task)
     bool is_manager = params_flag(&task->params, "manager");
     if (account == NULL || !check_manager(task, card, account, is_manager)) return;
     if (account_membership(account, &card->id) == NULL) plan_add_members(task);
+    if (is_manager) keep_actor_manager(task, card, account);
     if (is_manager != room_has_appointed(card, account)) add_manager(task, account, is_manager);
 }
 

@@ -25,6 +25,7 @@ void belonging_close(struct belonging *belonging)
 {
     mem_free(belonging->outsiders);
     mem_free(belonging->unreached);
+    mem_free(belonging->question);
     *belonging = (struct belonging){.outsiders = NULL};
 }
 
@@ -70,11 +71,25 @@ void belonging_add_outsiders(struct belonging *belonging, struct live_event *eve
         const struct account *account = accounts_find(accounts, &belonging->outsiders[i]);
         if (account != NULL) buf_printf(&logins, "@%s ", account->login);
     }
-    belonging_close(belonging);
-    if (logins.len == 0) return;
+    if (logins.len == 0 || belonging->is_adding) return;
+    belonging->is_adding = true;
     page_act(event, &(struct deed){.action = &action_add_members,
                                    .room = route_room(event->live->route),
-                                   .target = slice_trim(buf_slice(&logins))});
+                                   .target = slice_trim(buf_slice(&logins)),
+                                   .params = event->params});
+}
+
+bool belonging_done(struct belonging *belonging, const struct page_info *info)
+{
+    if (!belonging->is_adding || info->action != &action_add_members) return false;
+    if (info->question.len == 0) {
+        belonging_close(belonging);
+        return false;
+    }
+    belonging->is_adding = false;
+    mem_free(belonging->question);
+    belonging->question = mem_string(info->question.at, info->question.len);
+    return true;
 }
 
 /* ---- mentions that reach nobody, or people who cannot read the room ---- */
@@ -241,6 +256,9 @@ void belonging_sent(struct belonging *belonging, const struct live *live,
     mem_free(belonging->unreached);
     belonging->unreached = names.len == 0 ? NULL : explain(&misses, wording.has_no_audience);
     if (misses.outsiders.count == 0) return;
+    belonging->is_adding = false;
+    mem_free(belonging->question);
+    belonging->question = NULL;
     mem_free(belonging->outsiders);
     belonging->outsiders_count = misses.outsiders.count;
     belonging->outsiders =
@@ -446,6 +464,7 @@ void belonging_fill(struct belonging_view *view, const struct belonging *belongi
         view->details = arena_move(arena, &text);
         add_outsiders(&text, belonging, live, card);
         view->outsiders = arena_move(arena, &text);
+        view->question = arena_keep(arena, slice_from(belonging->question));
         view->unreached = arena_keep(arena, slice_from(belonging->unreached));
         view->is_for_thread = belonging->thread != 0 && belonging->thread == live->reader->thread;
     }

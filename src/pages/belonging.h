@@ -10,6 +10,8 @@ struct belonging {               /* part of the room page's model */
     size_t outsiders_count;
     char *unreached; /* the hint about its names that reach nobody, or NULL */
     uint64_t thread; /* the thread in which the reader wrote that message, or 0 */
+    char *question;  /* to confirm before adding the outsiders (actions/ask_first.h), or NULL */
+    bool is_adding;  /* the action that adds the outsiders is running */
 };
 
 struct notify_options {                   /* which messages of a room notify */
@@ -30,7 +32,7 @@ struct belonging_view { /* the template's fields; the texts are in the arena */
     struct slice files;    /* the path of the search for its files */
     struct slice call_url; /* the setting ui.call_url; empty: no calls */
     struct html description;
-    struct slice start, placeholder, outsiders, unreached;
+    struct slice start, placeholder, outsiders, question, unreached;
     struct html absent; /* says that somebody in a direct conversation cannot read it */
     const char *readers;
     const char *bell; /* the class of its icon; NULL in an open cluster and in an archived room */
@@ -50,6 +52,8 @@ void belonging_close(struct belonging *belonging);
 void belonging_notify(struct live_event *event);
 void belonging_open_direct(struct live_event *event);
 void belonging_add_outsiders(struct belonging *belonging, struct live_event *event);
+/* Takes the result of an action. Returns true if the offer to add people now shows its question. */
+bool belonging_done(struct belonging *belonging, const struct page_info *info);
 /* Opens the room with this key, unless the page shows it already. */
 void belonging_go_to(struct live *live, struct slice room);
 /* Call this when a message of the reader was accepted. */

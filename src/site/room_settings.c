@@ -66,7 +66,8 @@ static void fill_retention(struct form_page *page, struct room_settings_page *vi
     view->kept = form_page_keep(page);
 }
 
-/* A public room's key is a name, which alone may also mean a private room. */
+/* A public room keeps all its names, so the present one lasts as long as its key, which would show
+ * guests its first name. Without the prefix, a name may also mean a private room. */
 static void fill_webhook(struct form_page *page, struct room_settings_page *view,
                          const struct room_card *card)
 {
@@ -79,7 +80,7 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
         view->has_bots |= account_is_bot(accounts_next(accounts, me, &card->id, &place));
     buf_printf(&page->text, "%s/api/hooks/", page->ctx->thread->config->http.public_url);
     if (!is_private) buf_add(&page->text, slice_of(CHANNEL_PUBLIC));
-    text_escape_url(&page->text, card->key);
+    text_escape_url(&page->text, is_private ? card->key : card->name);
     buf_add(&page->text, slice_of("/TOKEN"));
     view->webhook = form_page_keep(page);
 }

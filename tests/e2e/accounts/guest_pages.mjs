@@ -70,6 +70,8 @@ step('the founder adds the guest, and sees on a phone that they read along', asy
   await sees(kari, '[role=option]', '@gina · Guest');
   await kari.page.keyboard.press('Enter');
   await press(kari, 'Add');
+  await sees(kari, '#ask-first', 'Guests can read all earlier messages');
+  await press(kari, 'Yes, go on');
   await sees(kari, '#members-list [data-login=gina] .role', 'Guest');
   await press(kari, 'Close', 'link');
   await sees(kari, '#guests', /^1 guest$/);
@@ -100,7 +102,7 @@ step('labels, counts and controls follow the role', async () => {
     return dialog.message();
   });
   await press(kari, 'Make guest');
-  assert.match(await question, /^Gina: A guest sees only/);
+  assert.match(await question, /^Make guest\?\n\nGina: A guest sees only/);
   await sees(gina, '#guests', '1 guest');
   await sees(gina, '#messages .bot', 'Guest');
   await lacks(gina, '.about .describe');

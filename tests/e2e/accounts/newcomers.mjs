@@ -91,6 +91,7 @@ describe('newcomers', { skip }, () => {
     assert.equal((await nora.open('/lobby')).status, 404);
     const waitingIn = page => /id="newcomers".*?<\/ul>/s.exec(page.html)[0].match(/@\w+/g);
     assert.deepEqual(waitingIn(await boss.open('/-/admin')), ['@gus', '@nora']);
+    assert.match(boss.page.html, /<b><bdi>@nora<\/bdi><\/b><small>Unverified name: /);
     const promoted = await boss.post({ do: 'role', login: 'nora', role: 'member' });
     assert.deepEqual(waitingIn(promoted), ['@gus']);
     assert.equal((await nora.open('/lobby')).status, 200);

@@ -242,7 +242,7 @@ test("the administrator's pages: roles, reset links, erasing, bots and the log",
   await ola.page.locator('.foot[data-admin]').waitFor({ state: 'attached' });
   await kari.accessible();
   await submit(kari, 'Erase name', {}, person('ola'));
-  assert.match(kari.asked.at(-1), /^Ola Hansen: This erases/);
+  assert.match(kari.asked.at(-1), /^Erase name\?\n\nOla Hansen: This erases/);
   assert.deepEqual((await operate(cluster, 'GET /api/accounts')).accounts.map(one => one.login), ['kari', 'per']);
 
   await at(kari, '/-/admin?show=bots');

@@ -66,7 +66,7 @@ test('an offer from before the first guest adds nobody', async t => {
   await api('kari', 'PUT /api/rooms/fresh/members/ann');
   await view.push('add_outsiders', {});
   assert.equal(await roomsOf('cato'), 0);
-  assert.match(view.html, /Nobody was added/);
+  assert.match(view.html, /Already here: Guest ann/);
 });
 
 for (const [form, path, event] of [

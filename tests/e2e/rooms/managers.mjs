@@ -14,8 +14,8 @@ const put = (room, login, body) =>
   must(node, `PUT /api/rooms/${room}/members/${login}`, kari, body);
 
 /* Resolves to an object that says for each member whether they manage the room. */
-async function managersOf(room) {
-  const { members } = await must(node, `GET /api/rooms/${room}/members`, kari);
+async function managersOf(room, token = kari) {
+  const { members } = await must(node, `GET /api/rooms/${room}/members`, token);
   return Object.fromEntries(members.map(one => [one.login, one.manager]));
 }
 
@@ -95,6 +95,26 @@ test(
     }
   },
 );
+
+test('without a creator, the member who appoints another stays a manager', limit, async () => {
+  const browser = await new Guest(node).signIn('ola');
+  const byApi = (room, login) =>
+    ask(node, `PUT /api/rooms/${room}/members/${login}`, ola, { manager: true });
+  async function byForm(room, login) {
+    await browser.open(`/-/rooms/${room}`);
+    await browser.post({ do: 'manager', login, manager: true });
+  }
+  await addPerson(cluster, 'siv');
+  for (const appoint of [byApi, byForm]) {
+    const room = await create(appoint.name, ['ola', 'per', 'siv', 'gus'], { private: true });
+    await must(node, `DELETE /api/rooms/${room}/members/kari`, kari);
+    await appoint(room, 'gus');
+    await byForm(room, 'kari');
+    assert.equal((await managersOf(room, ola)).siv, true, 'a refusal appoints nobody');
+    await appoint(room, 'per');
+    assert.deepEqual(await managersOf(room, ola), { gus: false, ola: true, per: true, siv: false });
+  }
+});
 
 test('an outdated page does not bring a former manager back', limit, async () => {
   await create('shop', []);
