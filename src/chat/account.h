@@ -196,7 +196,7 @@ struct account {
     char language[LANGUAGE_TAG_MAX + 1];         /* the person's choice; empty = automatic */
     char browser_language[LANGUAGE_TAG_MAX + 1]; /* for pushes without a choice; may be empty */
 
-    /* Of the guest_created of an uninvited guest, until they get a role or a room; else 0. */
+    /* An uninvited guest has the number of their guest_created, until they get a role or a room. */
     uint64_t waiting_number;
     uint64_t guest_number; /* only the operator: of the last event that brought a guest, or 0 */
 

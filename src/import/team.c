@@ -70,6 +70,16 @@ static void set_contact(struct import *import, const struct person *person)
     }
 }
 
+static void describe_account(struct import *import, const struct person *person)
+{
+    if (account_of_person(import, person)->slack_id[0] == '\0')
+        (void)writer_about(import, person, EVENT_SLACK_USER_SET, slice_from(person->slack_id));
+    if (!person->is_known) set_contact(import, person);
+    if (person->role != ROLE_BOT && !person->is_known &&
+        !writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[0])))
+        (void)writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[1]));
+}
+
 static void create_accounts(struct import *import)
 {
     for (size_t i = 0; import->options->backup != NULL && i < import->people_count; i++) {
@@ -90,15 +100,8 @@ static void create_accounts(struct import *import)
         }
     }
     /* After all logins, because a name must not look like somebody else's login. */
-    for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
-        const struct person *person = import->people[i];
-        if (account_of_person(import, person)->slack_id[0] == '\0')
-            (void)writer_about(import, person, EVENT_SLACK_USER_SET, slice_from(person->slack_id));
-        if (!person->is_known) set_contact(import, person);
-        if (person->role != ROLE_BOT && !person->is_known &&
-            !writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[0])))
-            (void)writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[1]));
-    }
+    for (size_t i = 0; i < import->people_count && import->failure == 0; i++)
+        describe_account(import, import->people[i]);
 }
 
 /* An account that nobody has claimed yet loses what its person has lost in Slack. */
@@ -417,11 +420,12 @@ void team_end(struct import *import)
         if (person->is_guest_bot && !person->is_known) /* a bot becomes one by being added again */
             create_account(import, person, EVENT_GUEST_BOT_CREATED);
     }
-    if (!expected_guests && accounts_expect_guests(import->chat->accounts))
+    if (!expected_guests && accounts_expect_guests(import->chat->accounts)) {
         buf_add(
             &import->warnings,
             slice_of("The chat gets guests. So if a proxy or provider admits everybody, uninvited\n"
                      "newcomers wait as guests, unless you set accounts.newcomers to member.\n"));
+    }
     /* Archived rooms come first, because then they leave their members space for the others. */
     finish_rooms(import, false, true);
     finish_rooms(import, true, true);

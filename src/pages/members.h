@@ -27,7 +27,7 @@ struct members_view { /* the template's fields; the texts are in the arena */
     bool is_open, may_add, has_more;
 };
 
-/* The handlers of the events "add_members", "remove_member" and "set_manager". PAGE_DONE follows. */
+/* The handlers of "add_members", "remove_member" and "set_manager". PAGE_DONE follows. */
 void members_add(struct live_event *event);
 void members_remove(struct live_event *event);
 void members_set_manager(struct live_event *event);

@@ -272,11 +272,12 @@ static void sign_in_show(struct form_page *page)
     bool offers_forms = page->status != 410 && !view.is_waiting;
     if (offers_forms && !slice_equal(view.f.error, view.f.needs_tls))
         view.warning = view.f.needs_tls;
-    if (offers_forms && !view.signs_in && !view.joins_by_password && !view.resets)
+    if (offers_forms && !view.signs_in && !view.joins_by_password && !view.resets) {
         view.warning =
             view.outside_button.len > 0
                 ? slice_of("")
                 : slice_from(tr(page->language, chat_rejection_message(CHAT_NEEDS_PROVIDER)));
+    }
     form_page_render(page, &sign_in_template, &view);
     form_page_respond(page, view.heading);
 }

@@ -98,6 +98,29 @@ static bool is_writing(enum event_kind kind)
            kind == EVENT_MESSAGE_PINNED || kind == EVENT_REACTION_CHANGED;
 }
 
+/* `other` is one of the people whom the event's body names. */
+static const char *broken_rule_about(const struct oracle *oracle, const struct event *event,
+                                     size_t room, const struct oracle_person *other)
+{
+    const struct oracle_person *sender = find(oracle, &event->sender_id);
+    enum event_kind kind = event->kind;
+    if (kind == EVENT_ROOM_CREATED && !may_address(oracle, sender, other, event->version))
+        return "a guest has opened a conversation with a stranger";
+    if (kind == EVENT_MEMBER_REMOVED && sender->is_guest && other != sender)
+        return "a guest has removed somebody";
+    if (kind == EVENT_MEMBER_REMOVED && other != sender && !manages(oracle, sender, room))
+        return "somebody who does not manage the room has removed a member";
+    if (kind == EVENT_MEMBER_REMOVED && !oracle_may_read(oracle, sender, room) &&
+        !may_remove_from_outside(sender, other, event))
+        return "an outsider has removed somebody from a private room";
+    if (kind == EVENT_MANAGER_SET && event->body.at[0] == '+' &&
+        (other->is_guest || other->in[room].since == 0))
+        return "a guest or an outsider has become a manager";
+    if (kind == EVENT_MEMBERS_ADDED && other->is_guest && !manages(oracle, sender, room))
+        return "somebody who does not manage the room has added a guest";
+    return NULL;
+}
+
 const char *oracle_broken_rule(const struct oracle *oracle, const struct event *event, size_t room)
 {
     const struct oracle_person *sender = find(oracle, &event->sender_id);
@@ -113,21 +136,8 @@ const char *oracle_broken_rule(const struct oracle *oracle, const struct event *
     for (struct slice rest = slice_skip(event->body, kind == EVENT_MANAGER_SET ? 1 : 0);
          slice_to_bytes(slice_first(rest, 2 * sizeof id), &id, sizeof id);
          rest = slice_skip(rest, 2 * sizeof id)) {
-        const struct oracle_person *other = find(oracle, &id);
-        if (kind == EVENT_ROOM_CREATED && !may_address(oracle, sender, other, event->version))
-            return "a guest has opened a conversation with a stranger";
-        if (kind == EVENT_MEMBER_REMOVED && sender->is_guest && other != sender)
-            return "a guest has removed somebody";
-        if (kind == EVENT_MEMBER_REMOVED && other != sender && !manages(oracle, sender, room))
-            return "somebody who does not manage the room has removed a member";
-        if (kind == EVENT_MEMBER_REMOVED && !oracle_may_read(oracle, sender, room) &&
-            !may_remove_from_outside(sender, other, event))
-            return "an outsider has removed somebody from a private room";
-        if (kind == EVENT_MANAGER_SET && event->body.at[0] == '+' &&
-            (other->is_guest || other->in[room].since == 0))
-            return "a guest or an outsider has become a manager";
-        if (kind == EVENT_MEMBERS_ADDED && other->is_guest && !manages(oracle, sender, room))
-            return "somebody who does not manage the room has added a guest";
+        const char *broken = broken_rule_about(oracle, event, room, find(oracle, &id));
+        if (broken != NULL) return broken;
     }
     return NULL;
 }
