@@ -116,6 +116,8 @@ test('the log has the deletions that a restore undoes, and restore names them', 
   await cli('retention', '90d', '--yes');
   await cli('retention', '30d', '--room', 'lobby', '--yes');
   await cli('delete-room', 'old', '--yes');
+  const bot = (await cli('bots', 'add', 'acme', '--guest')).trim();
+  const { id: botId } = await must(node, 'GET /api/me', bot);
   await cli('purge', id, '--yes');
   await until('the purge ends', async () => (await cli('export', '-')).includes('purge_ended'));
   await cli('accounts', 'deactivate', 'olav');
@@ -134,6 +136,7 @@ test('the log has the deletions that a restore undoes, and restore names them', 
       'retention_set keep=90d',
       'room_retention_set keep=30d room="lobby"',
       'room_deleted room="old"',
+      `guest_bot_created account=${botId}`,
       `purge_began account=${id}`,
       `account_deactivated account=${id}`,
       `account_erased account=${id}`,
@@ -154,14 +157,7 @@ test('the manual lists what is logged, and that is all that managers can take aw
   const managing = matches(read('src/chat/kinds.h'), /X\(\w+, "(\w+)",[^"]*BY_(?:ADMIN|MANAGER)/g);
   assert.deepEqual(
     managing.filter(type => !logged.includes(type)),
-    [
-      'invitation_made',
-      'room_renamed',
-      'room_default_set',
-      'team_named',
-      'room_group_set',
-      'guest_bot_created',
-    ],
+    ['invitation_made', 'room_renamed', 'room_default_set', 'team_named', 'room_group_set'],
     'a kind that takes access or data away needs a row in access_log.c',
   );
 });
