@@ -182,7 +182,7 @@ void data_tell_access(const struct cli *cli, bool has_accounts)
 void data_warn_of_deletions(const struct args *args)
 {
     cli_report(args->cli, args->command->name, 0,
-               "all that the old chat deleted later is back: erased accounts,\n"
+               "anything that was deleted later is back: erased accounts,\n"
                "purged and removed messages, and deleted rooms. Later settings and retention\n"
                "times are lost. Search a node's log for 'access changed', and repeat each one.");
 }

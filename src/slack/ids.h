@@ -22,7 +22,7 @@ void slack_add_hex_id(struct buf *out, char letter, const void *bytes, size_t si
 bool slack_read_hex_id(struct slice id, const char *letters, void *bytes, size_t size);
 
 /* Finds an account, active or not, by an id of any style or by its login. Returns NULL if
- * there is none that the reader sees. */
+ * it does not exist or is hidden from the reader. */
 const struct account *slack_find_user(const struct accounts *accounts, const struct account *reader,
                                       struct slice id);
 /* Appends the id, also for a sender without an account. */

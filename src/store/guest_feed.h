@@ -1,4 +1,4 @@
-/* What a guest's programs get of an event: no more than the guest's pages show now.
+/* Redacts events for a guest's programs, so that they get no more than the guest's pages show.
  *
  *   a message, an edit        the message's present text. A replaced text loses its salt, without
  *                             which no digest confirms a guess

@@ -1,4 +1,4 @@
-/* Who may manage a room and remove its guests, as the leader and chat_apply check it. */
+/* Tests the rules for managing a room and removing its guests, on the leader and in chat_apply. */
 #include "account_fixture.h"
 #include "chat/room_rules.h"
 

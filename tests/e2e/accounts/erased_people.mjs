@@ -1,4 +1,4 @@
-// What erasing a person deletes, and how an operator repeats deletions after a restore.
+// Tests the erasure of a person, and the log of deletions that a restore undoes.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

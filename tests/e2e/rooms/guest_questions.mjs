@@ -1,4 +1,4 @@
-// What pages ask and show before a manager gives a room to a guest or a guest bot.
+// Tests the confirmations that pages show before a manager adds a guest or a guest bot.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
