@@ -3,6 +3,7 @@ import { Ask } from "./ask.js";
 import { Box } from "./box.js";
 import { Emoji } from "./emoji.js";
 import { Lines } from "./lines.js";
+import { roomPath } from "./paths.js";
 import { People } from "./people.js";
 import { emojiOf, isSameEmoji } from "./reaction.js";
 import { Unsent } from "./unsent.js";
@@ -42,8 +43,6 @@ export class Actions {
     });
   }
 
-  /** The room's present path. The page's address may have an earlier name. */
-  static get room() { return document.getElementById("log")?.dataset.room ?? `/${location.pathname.split("/")[1]}`; }
   static get haveThreads() { return !!document.querySelector("[data-threads]"); }
   // Translators: verbs, on a message's button.
   static get replyName() { return Actions.haveThreads ? tr("Reply in thread") : tr("Reply"); }
@@ -76,8 +75,8 @@ export class Actions {
     const mayPost = !document.getElementById("audience"); // in an announcement room, few may
     // Only the replies of others count, and only in a thread that can be followed.
     const mayWait = !isOwn && number !== box.thread && !!document.getElementById("follow-form");
-    const link = `${location.origin}${Actions.room}${box.isThread ? "/thread" : ""}/${number}`;
-    const room = box.room || Actions.room, isSaved = !!getComputedStyle(line).getPropertyValue("--later");
+    const link = `${location.origin}${roomPath()}${box.isThread ? "/thread" : ""}/${number}`;
+    const room = box.room || roomPath(), isSaved = !!getComputedStyle(line).getPropertyValue("--later");
     /** @type {[unknown, ...MenuRow][]} */
     const rows = [
       // Translators: a verb in a message's menu.
@@ -119,7 +118,7 @@ export class Actions {
     const box = this.boxOf(line), [, { area, thread }] = this.boxes, number = Lines.number(line);
     if (!Actions.haveThreads) this.quote(line);
     else if (area && (box.isThread || thread === number)) area.focus();
-    else this.open(`${Actions.room}/thread/${number}`);
+    else this.open(`${roomPath()}/thread/${number}`);
   }
 
   /** @param {HTMLElement} line */
@@ -147,7 +146,7 @@ export class Actions {
 
   /** @param {HTMLElement} line */
   async remove(line) {
-    if (await Box.mayRemove(Lines.text(line))) this.boxOf(line).change("message_removed", Lines.number(line), "", Actions.room);
+    if (await Box.mayRemove(Lines.text(line))) this.boxOf(line).change("message_removed", Lines.number(line), "", roomPath());
   }
 
   /** @param {HTMLElement} line @param {string} text @param {string} done */

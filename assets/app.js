@@ -1,6 +1,5 @@
 // Sets up the stock LiveView client. mover.js takes it to another node when its own fails.
 // docs/liveview.md explains the parameters and the topic "say".
-import { Box } from "./box.js";
 import { nodes, serving } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
 import { accept, language } from "./language.js";
@@ -12,6 +11,7 @@ import { PushDevice } from "./push_device.js";
 import { rare } from "./rare.js";
 import { Store } from "./store.js";
 import { decodeAndShowTitle } from "./title.js";
+import { isTouched } from "./touch.js";
 import { Wake } from "./wake.js";
 import { tr } from "./words.js";
 /** @import { Answer, Message } from "./outbox.js" */
@@ -149,7 +149,7 @@ export const live = new LiveView.LiveSocket("/live", Phoenix.Socket, {
     release: Number(meta("release")),
     zone,
     tz: -new Date().getTimezoneOffset(),
-    touch: Box.isTouched(),
+    touch: isTouched(),
     language,
     say: true,
     gzip,

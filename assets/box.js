@@ -7,6 +7,7 @@ import { direct } from "./direction.js";
 import { Format } from "./format.js";
 import { isLost } from "./keys.js";
 import { Lines } from "./lines.js";
+import { isTouched } from "./touch.js";
 import { Unsent } from "./unsent.js";
 import { tr } from "./words.js";
 /** @import { Typed } from "./early.js" */
@@ -249,7 +250,7 @@ export class Box {
     if (isEntered && this.inRoom) this.inRoom.checked = false;
     this.showAbout();
     this.unsent.show();
-    if (!isEntered || Box.isTouched()) return;
+    if (!isEntered || isTouched()) return;
     // After a patch, Early returns the focus to where it was. So a thread takes it afterwards.
     // If it ends while somebody types, the rest must not go to the room.
     if (this.isThread && (area || hadArea)) setTimeout(() => Box.enter(this.area ?? document.getElementById("panel-log") ?? document.querySelector("#compose")));
@@ -260,9 +261,6 @@ export class Box {
   static enter(area) {
     if (!document.activeElement?.matches("input, textarea:not(#compose)")) area?.focus({ preventScroll: true });
   }
-
-  /** Is it a device without a mouse? Most of them have no Shift key either. */
-  static isTouched() { return matchMedia("(hover: none)").matches; }
 
   /** @param {KeyboardEvent} event */
   onKey(event) {
@@ -278,7 +276,7 @@ export class Box {
     else if (key === "Escape" && this.isThread) /** @type {HTMLElement | null} */ (document.querySelector("#panel .close"))?.click();
     if (/^Page(Up|Down)$/.test(key)) this.page(event);
     Format.onKey(event, this.area);
-    if (key !== "Enter" || event.shiftKey || Box.isTouched()) return;
+    if (key !== "Enter" || event.shiftKey || isTouched()) return;
     if (!Format.sends(event, this.area)) return this.explainCode(this.area);
     event.preventDefault();
     event.stopPropagation();

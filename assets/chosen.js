@@ -1,9 +1,10 @@
 // The files for a box's next message: takes them by paste, drop or button, and shows them above it.
 import { Ask } from "./ask.js";
-import { Box } from "./box.js";
 import { locale } from "./language.js";
 import { Prepare } from "./prepare.js";
+import { isTouched } from "./touch.js";
 import { tr, trn } from "./words.js";
+/** @import { Box } from "./box.js" */
 /** @import { Prepared } from "./prepare.js" */
 /** @import { Part } from "./uploads.js" */
 
@@ -115,7 +116,7 @@ export class Chosen {
       });
       return choice;
     })];
-    if (!Box.isTouched()) this.box.area?.focus();
+    if (!isTouched()) this.box.area?.focus();
   }
 
   /** Drops a file that the server finds too large. Without a connection, the upload finds out.
@@ -179,7 +180,7 @@ export class Chosen {
     // Translators: %s is a file or a person.
     Ask.button(card, tr("Remove %s", name), () => {
       this.all = this.all.filter(other => other !== choice);
-      if (!Box.isTouched()) this.box.area?.focus();
+      if (!isTouched()) this.box.area?.focus();
     }, "icon i-x");
     if (hadFocus) /** @type {HTMLElement} */ (card.querySelector("input, button")).focus();
     this.cards.set(choice, card);

@@ -1,9 +1,9 @@
 // Completes @people, #rooms and :emoji: in message boxes, and handles their emoji button.
-import { Box } from "./box.js";
 import { Chooser } from "./chooser.js";
 import { Emoji } from "./emoji.js";
 import { Options } from "./options.js";
 import { People } from "./people.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
 /** @import { Directory } from "./directory.js" */
 /** @import { Choice } from "./options.js" */
@@ -225,7 +225,7 @@ export class Completion {
       if (chosen && (isComplete || (word === "#" && !options.isMoved))) return false;
       // The server's answer may have a better match.
       const mayChange = this.waiting && (!chosen || (word[0] === "@" && !options.isMoved));
-      if (mayChange && event.isTrusted && !Box.isTouched()) return this.hasEnter = true;
+      if (mayChange && event.isTrusted && !isTouched()) return this.hasEnter = true;
     }
     if (!options.choices.length) return false;
     if (key === "Escape") {

@@ -1,13 +1,14 @@
 // Catches keys and files that come while another room or a thread opens. An invisible field keeps
 // them until their message box is there, and the cover (kept.js) shows them below that room's name.
-import { Box } from "./box.js";
 import { Chooser } from "./chooser.js";
 import { Chosen } from "./chosen.js";
 import { Finder } from "./finder.js";
 import { Format } from "./format.js";
 import { isLost } from "./keys.js";
 import { Options } from "./options.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
+/** @import { Box } from "./box.js" */
 
 /** @typedef {{text: string, files: File[]}} Typed  in a list, Enter has ended all but the last */
 
@@ -83,7 +84,7 @@ export class Early {
   }
 
   hold() {
-    if (Box.isTouched()) return;
+    if (isTouched()) return;
     if (!this.isWaiting) this.before = /** @type {HTMLElement | null} */ (document.activeElement);
     if (!this.isHeld) document.body.appendChild(this.field).focus({ preventScroll: true });
     this.onChange();

@@ -1,9 +1,9 @@
 // Loads the emoji when they are first needed, and opens the dialog that chooses one. Their names
 // come over the WebSocket, and rare_emoji.js searches and shows them.
-import { Box } from "./box.js";
 import { Chooser } from "./chooser.js";
 import { Options } from "./options.js";
 import { rare } from "./rare.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
 /** @import { Store } from "./store.js" */
 
@@ -49,7 +49,7 @@ export class Emoji {
       };
       const head = Chooser.head(field);
       // On a phone, the keyboard would cover the emoji.
-      head.lastElementChild?.toggleAttribute("autofocus", Box.isTouched());
+      head.lastElementChild?.toggleAttribute("autofocus", isTouched());
       const dialog = Chooser.open("emoji", tr("Choose an emoji"),
         [head, options.list, make("footer", {}, said)],
         event => event.target === field && options.onKey(event, true));

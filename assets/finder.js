@@ -1,10 +1,10 @@
 // Ctrl+K: a dialog that opens a room, a direct conversation or the search.
-import { Box } from "./box.js";
 import { Chooser } from "./chooser.js";
 import { Directory } from "./directory.js";
 import { Options } from "./options.js";
 import { People } from "./people.js";
 import { Shortcuts } from "./shortcuts.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
 /** @import { Early } from "./early.js" */
 /** @import { Choice } from "./options.js" */
@@ -124,7 +124,7 @@ export class Finder {
       // Translators: %s is a room.
       label: tr("Create #%s", name) });
     const label = tr("Keyboard shortcuts");
-    if (!Box.isTouched() && (!text || Options.rank(`${label} keys`, wanted) > 1))
+    if (!isTouched() && (!text || Options.rank(`${label} keys`, wanted) > 1))
       list.push({ value: "keys", icon: "i-keyboard", label, detail: Shortcuts.name("Ctrl+/"), act: Shortcuts.show });
     return list;
   }

@@ -2,7 +2,7 @@
 // would replace the chat with its error page. Links lead to the node that serves the page now, and
 // open in the same tab; those to messages without a page load. A click on a message's time puts its
 // link into the address bar.
-import { Places } from "./places.js";
+import { MESSAGE_PATH, PANEL_PATH } from "./paths.js";
 
 export class Links {
   /**
@@ -127,7 +127,7 @@ export class Links {
   follow(link, event) {
     const { world } = this, path = Links.path(link), isJoined = world.isJoined();
     const isWayOut = link.matches(".lost a"), isPatch = link.hasAttribute("data-phx-link");
-    const isMessage = [Places.MESSAGE, Places.PANEL].some(one => one.test(link.pathname));
+    const isMessage = [MESSAGE_PATH, PANEL_PATH].some(one => one.test(link.pathname));
     if (isPatch && isJoined) return;
     if (isWayOut || (isJoined && !isMessage)) {
       if (link.origin === location.origin) return;

@@ -2,10 +2,10 @@
 // of the rooms that the reader has chosen with the bell. The server sends them whichever page is
 // open. They show the text without formatting. rare_open_bell.js draws an open cluster's bell.
 // With accounts, the server draws it and stores the choices.
-import { Box } from "./box.js";
 import { locale } from "./language.js";
 import { rare } from "./rare.js";
 import { Recent } from "./recent.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
 /** @import { Store } from "./store.js" */
 
@@ -49,7 +49,7 @@ export class Notices {
   follow() { this.onFollow(this.store.keys(this.start).map(key => key.slice(this.start.length))); }
 
   /** Browsers do not allow notifications over plain HTTP, and most phones do not have them. */
-  get isPossible() { return isSecureContext && "Notification" in window && !Box.isTouched(); }
+  get isPossible() { return isSecureContext && "Notification" in window && !isTouched(); }
   get wantsAll() { return this.store.getItem(this.start + this.room) !== null; }
 
   /** @param {boolean} wantsAll */

@@ -1,8 +1,8 @@
 // The panel beside a room (src/pages/panel.h): scrolls it to its place, keeps the reader's place in
 // it, and reports which replies of a thread were in sight while somebody was at the page.
-import { Actions } from "./actions.js";
 import { live } from "./app.js";
 import { Lines } from "./lines.js";
+import { roomPath } from "./paths.js";
 /** @import { Attention } from "./attention.js" */
 
 export class Panel {
@@ -60,7 +60,7 @@ export class Panel {
     else if (log && isNew) log.scrollTop = 0;
     else if (log && held) log.scrollTop += held.getBoundingClientRect().top - place.top;
     // After writing, the reader has left the reply in the address. The next join must not return.
-    const address = `${Actions.room}/thread/${thread}`;
+    const address = `${roomPath()}/thread/${thread}`;
     if (thread && !focus && !isNew && shown !== this.shown && location.pathname !== address) setTimeout(() => live.js().patch(address, { replace: true }));
     this.shown = shown;
     if (!isNew) return;

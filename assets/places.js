@@ -8,6 +8,7 @@
 // If that message is not loaded, one request gets the page around it.
 import { Lines } from "./lines.js";
 import { Log } from "./log.js";
+import { MESSAGE_PATH, PANEL_PATH } from "./paths.js";
 /** @import { Missed } from "./missed.js" */
 
 /** @typedef {{number: number, top?: number}} Place  number: of a message; 0 = the end.
@@ -17,8 +18,6 @@ export class Places {
   static SAVE_MS = 200; // browsers limit how often a page may change its history
   static ABOVE_PX = 96; // of read messages above the "New" line
   static TRIES_MAX = 3;
-  static MESSAGE = /^(\/[^/]+)\/(\d+)$/;
-  static PANEL = /^\/[^/]+\/(thread\/\d+|pins|members)$/;
 
   /** @param {{log: Log, missed: Missed, isLive: () => boolean, isLeaving: () => boolean}} world */
   constructor({ log, missed, isLive, isLeaving }) {
@@ -69,8 +68,8 @@ export class Places {
   /** Takes the goal from a new address. @param {boolean} isReturn  by Back, Forward or a reload */
   follow(isReturn) {
     const { pathname, hash } = location, room = (/** @type {string} */ path) => path.split("/")[1];
-    const number = Number(/^#m-(\d+)$/.exec(hash)?.[1] ?? Places.MESSAGE.exec(pathname)?.[2]);
-    const isPanel = pathname !== this.path && room(pathname) === room(this.path) && [pathname, this.path].some(path => Places.PANEL.test(path));
+    const number = Number(/^#m-(\d+)$/.exec(hash)?.[1] ?? MESSAGE_PATH.exec(pathname)?.[2]);
+    const isPanel = pathname !== this.path && room(pathname) === room(this.path) && [pathname, this.path].some(path => PANEL_PATH.test(path));
     clearTimeout(this.timer);
     this.path = pathname;
     this.tries = 0;
@@ -147,7 +146,7 @@ export class Places {
   /** Shows a message without asking the server. Returns false if the page does not have it.
    * @param {string} path */
   lead(path) {
-    const line = document.getElementById(`m-${Places.MESSAGE.exec(path)?.[2]}`);
+    const line = document.getElementById(`m-${MESSAGE_PATH.exec(path)?.[2]}`);
     line?.scrollIntoView({ block: "center" });
     if (line) this.pointOut(line);
     return !!line;
@@ -163,7 +162,7 @@ export class Places {
 
   /** A reader at the end has left the message in the address behind. A reload must not return. */
   dropNumber() {
-    const [, room, number] = Places.MESSAGE.exec(location.pathname) ?? [], { log } = this;
+    const [, room, number] = MESSAGE_PATH.exec(location.pathname) ?? [], { log } = this;
     if (!room || log.isUp || document.getElementById("panel")) return;
     if ((document.getElementById(`m-${number}`)?.getBoundingClientRect().bottom ?? 0) > log.top) return;
     history.replaceState({ ...history.state, place: { number: 0 } }, "", room);

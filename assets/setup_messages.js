@@ -8,6 +8,7 @@ import { moves } from "./connection.js";
 import { LineKeys } from "./line_keys.js";
 import { MessageBar } from "./message_bar.js";
 import { Paste } from "./paste.js";
+import { roomPath } from "./paths.js";
 import { whenLoaded } from "./rare.js";
 import { Reactions } from "./reactions.js";
 import { links } from "./setup_links.js";
@@ -34,7 +35,7 @@ export const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWo
  * @param {string} event @param {number} number @returns {Promise<any>} */
 const askAbout = (event, number) => new Promise(resolve => {
   if (!outbox.ask) return resolve({});
-  say.push(event, { room: Actions.room, number }).receive("ok", resolve).receive("timeout", () => resolve({}));
+  say.push(event, { room: roomPath(), number }).receive("ok", resolve).receive("timeout", () => resolve({}));
 });
 const reactions = new Reactions(async number => (await askAbout("reactors", number)).reactions ?? []);
 export const actions = new Actions({ boxes, reactions, markUnread, open: path => links.open(path),

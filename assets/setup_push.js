@@ -2,8 +2,8 @@
 // on notifications (sw.js).
 import { device, hooks, live, person, say, store } from "./app.js";
 import { rare } from "./rare.js";
+import { notices } from "./setup_notices.js";
 import { isLive, reading } from "./setup_reading.js";
-import { notices } from "./setup_shell.js";
 
 // A tab may stay open for days, while the push service forgets the subscription.
 notices.isSilent = pushed => {

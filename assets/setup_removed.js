@@ -3,8 +3,8 @@ import { hooks, outbox, say } from "./app.js";
 import { pageAt } from "./connection.js";
 import { Lines } from "./lines.js";
 import { actions, box, boxes } from "./setup_messages.js";
+import { notices } from "./setup_notices.js";
 import { resume } from "./setup_session.js";
-import { notices } from "./setup_shell.js";
 import { tr } from "./words.js";
 
 /** Deletes all that this browser has of a removed message. @param {number} number */

@@ -1,9 +1,8 @@
 // The sidebar, a room's head, and the pages beside the sidebar.
-import { hooks, live, outbox, person, say, store } from "./app.js";
+import { hooks, live, outbox } from "./app.js";
 import { Ask } from "./ask.js";
 import { pageAt } from "./connection.js";
 import { Describe } from "./describe.js";
-import { Notices } from "./notices.js";
 import { links } from "./setup_links.js";
 import { actions, box, boxes, uploads } from "./setup_messages.js";
 import { tr } from "./words.js";
@@ -13,18 +12,6 @@ outbox.onRefused = (message, sentence) => {
   if (message.kind === "room_described") describe.ask(message.text, sentence);
   else actions.refused(message, sentence);
 };
-// A new connection gets the reminders that became due after the event with this number.
-let reminded = 0;
-/** @param {string[]} rooms */
-function onFollow(rooms) {
-  if (!outbox.ask) return;
-  say.push("follow", { rooms, reminded }).receive("ok", ({ number }) => { reminded ||= number ?? 0; });
-}
-export const notices = new Notices({ store, person, open: path => links.open(path), onFollow });
-say.on("notice", notice => {
-  if (notice.reminder > reminded) reminded = notice.reminder;
-  notices.tell(notice);
-});
 
 // A search is an address, so Back and a reload return to its results. It also runs after each pause
 // in typing. Those searches share one entry in the browser's history.
@@ -113,10 +100,7 @@ function reloadWhenSafe() {
   else links.world.load(pageAt(), location.pathname + location.search);
 }
 
-hooks.start.push(() => notices.show());
-hooks.joined.push(() => notices.follow());
 hooks.params.push(() => ({ from: document.querySelector(".foot b")?.textContent ?? "" }));
-hooks.afterPatch.push(() => notices.show());
 // The search field follows the address, also with the focus. Other updates keep what was typed.
 hooks.beforeUpdate.push((from, to) => {
   if (from.id !== "q" || !(from instanceof HTMLInputElement && to instanceof HTMLInputElement)) return;

@@ -2,9 +2,9 @@
 // screen it opens at the bottom, and also has the message's text and the toolbar's buttons.
 import { Actions } from "./actions.js";
 import { Ask } from "./ask.js";
-import { Box } from "./box.js";
 import { direct } from "./direction.js";
 import { Lines } from "./lines.js";
+import { isTouched } from "./touch.js";
 import { tr } from "./words.js";
 
 export class Sheet {
@@ -87,7 +87,7 @@ export class Sheet {
     // The browser's own menu would cover ours. Links keep theirs.
     document.addEventListener("contextmenu", event => {
       const { target } = event;
-      if (Box.isTouched() && target instanceof Element && target.closest(`${Lines.ALL}, .sheet`) && !target.closest("a")) event.preventDefault();
+      if (isTouched() && target instanceof Element && target.closest(`${Lines.ALL}, .sheet`) && !target.closest("a")) event.preventDefault();
     });
   }
 }

@@ -10,6 +10,7 @@ import "./setup_session.js";
 import "./setup_links.js";
 import { markUnread } from "./setup_reading.js";
 import "./setup_messages.js";
+import "./setup_notices.js";
 import "./setup_shell.js";
 import "./setup_attention.js";
 import "./setup_leaving.js";
