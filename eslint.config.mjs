@@ -39,12 +39,12 @@ export default [
     },
   },
   {
-    files: ['assets/*.js'],
+    files: ['assets/**/*.js'],
     // tsc checks names.
     rules: { quotes: ['error', 'double', { avoidEscape: true }], 'no-undef': 'off' },
   },
   {
-    files: ['assets/*.js'],
+    files: ['assets/**/*.js'],
     plugins: { browsers, texts },
     languageOptions: { ecmaVersion: 2022 },
     rules: { 'browsers/scripts': 'error', 'texts/extracted': 'error', 'texts/marked': 'error' },

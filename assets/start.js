@@ -2,35 +2,35 @@
 //
 // The modules below add listeners and hooks, which run in this order. So each of them imports only
 // earlier ones. All other modules do nothing when they are loaded.
-import { keepOpen } from "./old_browsers.js";
-import "./copy.js";
-import "./times.js";
-import { ask, cluster, clusterKeys, hooks, live, outbox, person, run, say, wake } from "./app.js";
-import "./setup_session.js";
-import "./setup_links.js";
-import { markUnread } from "./setup_reading.js";
-import "./setup_messages.js";
-import "./setup_notices.js";
-import "./setup_shell.js";
-import "./setup_attention.js";
-import "./setup_leaving.js";
-import "./setup_lines.js";
-import "./setup_removed.js";
-import "./setup_choosers.js";
-import "./setup_people.js";
-import "./setup_files.js";
-import "./setup_forms.js";
-import "./setup_me.js";
-import "./setup_later.js";
-import "./setup_installed.js";
-import "./setup_push.js";
+import { keepOpen } from "./old_browsers/old_browsers.js";
+import "./messages/copy.js";
+import "./base/times.js";
+import { ask, cluster, clusterKeys, hooks, live, outbox, person, run, say, wake } from "./connection/app.js";
+import "./connection/setup_session.js";
+import "./connection/setup_links.js";
+import { markUnread } from "./reading/setup_reading.js";
+import "./messages/setup_messages.js";
+import "./notifications/setup_notices.js";
+import "./rooms/setup_shell.js";
+import "./notifications/setup_attention.js";
+import "./rooms/setup_leaving.js";
+import "./messages/setup_lines.js";
+import "./messages/setup_removed.js";
+import "./rooms/setup_choosers.js";
+import "./people/setup_people.js";
+import "./files/setup_files.js";
+import "./forms/setup_forms.js";
+import "./account/setup_me.js";
+import "./later/setup_later.js";
+import "./installed/setup_installed.js";
+import "./notifications/setup_push.js";
 
-import { Directory } from "./directory.js";
-import { Emoji } from "./emoji.js";
-import { Lines } from "./lines.js";
-import { rare } from "./rare.js";
-import { Reading } from "./reading.js";
-import { Wake } from "./wake.js";
+import { Directory } from "./people/directory.js";
+import { Emoji } from "./emoji/emoji.js";
+import { Lines } from "./reading/lines.js";
+import { rare } from "./connection/rare.js";
+import { Reading } from "./reading/reading.js";
+import { Wake } from "./connection/wake.js";
 
 document.documentElement.classList.add("scripted");
 hooks.beforeUpdate.push(keepOpen);

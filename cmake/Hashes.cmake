@@ -1,5 +1,5 @@
-# Writes {"NAME": "HASH"} for each file rare_NAME.js in FILES to OUTPUT, for assets/rare.js.
-# The hash is the one that src/tools/embed.c computes.
+# Writes {"NAME": "HASH"} for each file rare_NAME.js in FILES to OUTPUT, for
+# assets/connection/rare.js. The hash is the one that src/tools/embed.c computes.
 set(json "{}")
 foreach(file IN LISTS FILES)
     file(SHA256 ${file} hash)

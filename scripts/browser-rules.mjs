@@ -1,5 +1,5 @@
 // ESLint rules that reject what the oldest supported browser lacks, by MDN's compatibility data.
-// assets/styles/old_browsers.css tells older browsers so; change both together.
+// assets/old_browsers/old_browsers.css tells older browsers so; change both together.
 //
 // The rules know names, not types. So a member is rejected only if every interface that has one of
 // that name lacks it. `x.member?.()` and rules inside @supports count as checked.
@@ -10,9 +10,9 @@ const BROWSER = 'safari_ios', VERSION = 16.4;
 
 /* What the oldest browser lacks, and why we may use it. */
 const allowed = {
-  'assets/old_browsers.js replaces it': ['popover', 'showPopover', 'hidePopover', 'togglePopover',
+  'assets/old_browsers/old_browsers.js replaces it': ['popover', 'showPopover', 'hidePopover', 'togglePopover',
     'beforetoggle', 'newState'],
-  'assets/box.js replaces it': ['field-sizing'],
+  'assets/box/box.js replaces it': ['field-sizing'],
   'only a mouse needs it': ['cursor', 'resize', 'movementX', 'movementY', 'auxclick', 'wheel',
     'contextmenu'],
   'it only adds polish or speed': ['text-wrap', 'content-visibility', 'overflow-anchor',

@@ -142,7 +142,8 @@ static bool joins(uint32_t point)
 }
 
 /* Unicode does not see these as a letter with a mark, but people without that key do. Arabic and
- * Persian keyboards also have different forms of some letters. assets/options.js has this list. */
+ * Persian keyboards also have different forms of some letters. assets/dialogs/options.js has this
+ * list. */
 static uint32_t bare_letter(uint32_t point)
 {
     switch (point) {

@@ -80,7 +80,7 @@ enum text_kind {
 enum text_kind text_kind(uint32_t point);
 
 /* Is an "@" or a "#" after this code point inside a word? Hebrew and Arabic join "to" and "and" to
- * the next word, so their letters do not count. assets/completion.js has the same rule. */
+ * the next word, so their letters do not count. assets/box/completion.js has the same rule. */
 static inline bool text_is_inside_word(uint32_t before)
 {
     return text_kind(before) == TEXT_LETTER && (before < 0x0590 || before > 0x06ff);

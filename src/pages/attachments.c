@@ -159,7 +159,8 @@ static void add_card(struct buf *out, const struct event *message, const struct 
     markup_add(out, "</small></a>");
 }
 
-/* data-size is for the card that assets/file_urls.js shows if the picture fails to load. */
+/* data-size is for the card that assets/connection/file_urls.js shows if the picture fails to
+ * load. */
 static void add_picture(struct buf *out, const struct event *message, const struct attachment *one,
                         struct box box)
 {

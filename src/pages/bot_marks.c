@@ -13,7 +13,7 @@ enum token_scope bot_marks_scope(const struct account *bot)
 
 const char *bot_marks_bar(struct slice text)
 {
-    /* The classes of hues are those of pictures (assets/styles/messages.css). */
+    /* The classes of hues are those of pictures (assets/messages/messages.css). */
     static const struct {
         struct slice circle;
         const char *classes;

@@ -1,7 +1,8 @@
 /* Gives each line of a text the direction of most of its letters.
  *
  * Browsers go by a line's first letter. Where that is wrong, the line gets an invisible direction
- * mark, which also works in previews and notifications. assets/direction.js serves drafts. Pure.
+ * mark, which also works in previews and notifications. assets/base/direction.js serves drafts.
+ * Pure.
  */
 #pragma once
 #include "base/buf.h"

@@ -1,4 +1,4 @@
-/* The rooms that a page has left and keeps a copy of (assets/kept.js).
+/* The rooms that a page has left and keeps a copy of (assets/rooms/kept.js).
  *
  * The page gets no events of these rooms. It gets `forget` once, after a retraction in the room
  * (chat/retractions.h). Only the open room can be kept, and the loss of access is a retraction. So

@@ -1,5 +1,5 @@
 /* The page of a reader's saved messages and reminders, the due ones first. Its buttons are handled
- * by assets/rare_later.js, because changes go through the outbox. */
+ * by assets/later/rare_later.js, because changes go through the outbox. */
 #include "pages/later.h"
 
 #include <inttypes.h>

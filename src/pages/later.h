@@ -6,5 +6,6 @@
 /* Bytes: at most one rule for each item. */
 enum { LATER_STYLE_MAX = LATER_MAX * (80 + TRANSLATED_MAX(16)) };
 
-/* Adds rules for the open room to the private style. assets/actions.js reads their --later. */
+/* Adds rules for the open room to the private style. assets/messages/actions.js reads their
+ * --later. */
 void later_add_style(struct buf *css, const struct live *live);

@@ -101,7 +101,7 @@ void line_make(struct line *line, const struct event *event, struct line_room ro
     size_t id_end = scratch->len;
     markup_add(scratch, is_first ? "m first " : "m");
     if (is_first) side_add_mark(scratch, &event->sender_id); /* colours the name in the head */
-    markup_add(scratch, " c-"); /* lets the sender's page find its message (assets/box.js) */
+    markup_add(scratch, " c-"); /* lets the sender's page find its message (assets/box/box.js) */
     buf_add_hex(scratch, event->id.bytes + sizeof event->id.bytes - 4, 4);
     size_t classes_end = scratch->len;
     if (has_day) notes_add_before(scratch, room.notes, event, locale, false);

@@ -206,7 +206,8 @@ static void add_exact_nodes(struct buf *out, struct slice nodes, const char *pat
 
 void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool forms_leave)
 {
-    /* A page that has moved to another node loads rarely used scripts there (assets/rare.js). */
+    /* A page that has moved to another node loads rarely used scripts there
+     * (assets/connection/rare.js). */
     markup_add(out, "default-src 'none'; script-src 'self'");
     add_exact_nodes(out, nodes, "/assets/");
     markup_add(out, "; style-src 'self'");

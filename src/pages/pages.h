@@ -148,5 +148,5 @@ void room_shared_place(void *shared, const struct message *messages, size_t coun
  * all. Send the result with topic_broadcast_reset. */
 void room_shared_restart(void *shared, const struct recent_messages *recent, int64_t now_ms);
 /* Updates the names of days after midnight, for later joins. Open pages do that themselves
- * (assets/days.js). If it returns true, call topic_stream_changed. */
+ * (assets/reading/days.js). If it returns true, call topic_stream_changed. */
 bool room_shared_next_day(void *shared, int64_t now_ms);

@@ -18,7 +18,8 @@ struct person_card {
     bool is_online, is_admin, is_guest, is_own, may_message, has_namesake;
 };
 
-struct own_menu { /* the template's fields for the menu at the reader's name: assets/rare_me.js */
+/* The template's fields for the menu at the reader's name: assets/account/rare_me.js. */
+struct own_menu {
     struct slice status;
     uint64_t status_ends_ms;  /* 0 = never */
     struct html paused_until; /* empty without a pause */

@@ -3,7 +3,7 @@
  *
  * The forms come from src/site with the HTTP response, and a join leaves them alone. Browsers post
  * them, because password managers rely on that, and because a response can set a cookie. If the
- * page opens over the socket, it has no forms, and assets/setup_shell.js loads it.
+ * page opens over the socket, it has no forms, and assets/rooms/setup_shell.js loads it.
  */
 #include "pages/pages.h"
 #include "pages/visitor.h"

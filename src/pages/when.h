@@ -29,7 +29,7 @@ enum when_style {
     WHEN_SECONDS /* when_add_seconds */
 };
 
-/* Appends a <time> element, which assets/times.js rewrites for the reader's locale. */
+/* Appends a <time> element, which assets/base/times.js rewrites for the reader's locale. */
 void when_add_html(struct buf *out, enum when_style style, int64_t ms, int64_t now_ms,
                    struct locale locale);
 

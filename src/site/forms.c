@@ -22,8 +22,8 @@ static enum chat_rejection take_name(struct request_context *ctx, struct slice n
 }
 
 /* Ends a form for /session. If it has brought drafts from another node, a page stores them in the
- * browser and then opens `path` (assets/carry.js). `name` is one that the visitor must give again,
- * or empty. */
+ * browser and then opens `path` (assets/connection/carry.js). `name` is one that the visitor must
+ * give again, or empty. */
 static void go_back(struct request_context *ctx, const struct params *params, struct slice path,
                     struct slice name)
 {

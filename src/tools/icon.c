@@ -1,4 +1,5 @@
-/* Draws the cup of assets/favicon.svg as a PNG at build time, because phones do not take SVG icons.
+/* Draws the cup of assets/notifications/favicon.svg as a PNG at build time, because phones do not
+ * take SVG icons.
  *
  *     livetea_icon OUTPUT.png PIXELS rounded|square|bare
  *

@@ -1,11 +1,12 @@
 # The built-in files are made by livetea_embed (src/tools) from assets/ and from npm packages.
+# Their URLs are /assets/NAME, without a folder. Pages of other releases request them too.
 set(ASSETS ${CMAKE_SOURCE_DIR}/assets)
 set(BUILT ${CMAKE_CURRENT_BINARY_DIR})
 
 # livetea_bundle(NAME module [text...]): joins it and its imports into NAME (docs/decisions/0028).
 # The module can import the built file TEXT.txt as the string "TEXT". The caller's variable
 # `flags` has further options.
-file(GLOB MODULES CONFIGURE_DEPENDS ${ASSETS}/*.js)
+file(GLOB_RECURSE MODULES CONFIGURE_DEPENDS ${ASSETS}/*.js)
 function(livetea_bundle name module)
     list(TRANSFORM ARGN REPLACE "(.+)" "${BUILT}/\\1.txt" OUTPUT_VARIABLE texts)
     list(TRANSFORM ARGN REPLACE "(.+)" "--alias:\\1=${BUILT}/\\1.txt" OUTPUT_VARIABLE aliases)
@@ -40,20 +41,23 @@ function(livetea_icons name)
         COMMENT "Collecting ${name}" VERBATIM)
 endfunction()
 
-# Each rare_NAME.js is a bundle of its own, which assets/rare.js loads when it is needed.
+# Each rare_NAME.js is a bundle of its own, which assets/connection/rare.js loads when it is needed.
 # It can import rare_NAME.css and its icons as the string "style-NAME".
-livetea_minify(style-own-form.txt ${ASSETS}/own_form.css)
-file(GLOB RARE_STYLES CONFIGURE_DEPENDS ${ASSETS}/rare_*.css)
-file(GLOB RARE CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/rare_*.js)
-foreach(module ${RARE})
-    string(REGEX REPLACE "^rare_(.*)[.]js$" "--global-name=liveteaRare.\\1" flags ${module})
-    string(REGEX REPLACE "^rare_(.*)[.]js$" "\\1" part ${module})
-    if(${ASSETS}/rare_${part}.css IN_LIST RARE_STYLES)
+livetea_minify(style-own-form.txt ${ASSETS}/later/own_form.css)
+file(GLOB RARE_STYLES CONFIGURE_DEPENDS ${ASSETS}/*/rare_*.css)
+file(GLOB RARE_MODULES CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/*/rare_*.js)
+set(RARE)
+foreach(module ${RARE_MODULES})
+    string(REGEX REPLACE "^.*/rare_(.*)[.]js$" "\\1" part ${module})
+    string(REGEX REPLACE "js$" "css" style ${ASSETS}/${module})
+    set(flags --global-name=liveteaRare.${part})
+    list(APPEND RARE rare_${part}.js)
+    if(style IN_LIST RARE_STYLES)
         livetea_icons(icons-${part}.css ${ASSETS}/${module})
-        livetea_minify(style-${part}.txt ${ASSETS}/rare_${part}.css ${BUILT}/icons-${part}.css)
-        livetea_bundle(${module} ${module} style-${part} style-own-form)
+        livetea_minify(style-${part}.txt ${style} ${BUILT}/icons-${part}.css)
+        livetea_bundle(rare_${part}.js ${module} style-${part} style-own-form)
     else()
-        livetea_bundle(${module} ${module})
+        livetea_bundle(rare_${part}.js ${module})
     endif()
 endforeach()
 unset(flags)
@@ -67,24 +71,41 @@ add_custom_command(
     COMMENT "Hashing the rarely used scripts" VERBATIM)
 
 livetea_bundle(app.js start.js rare-hashes)
-livetea_bundle(first_keys.js first_keys.js)
+livetea_bundle(first_keys.js box/first_keys.js)
 livetea_bundle(account.js start_account.js)
-livetea_bundle(offline-script.txt offline.js)
-livetea_bundle(sw.js sw.js offline-script offline-style)
+livetea_bundle(offline-script.txt installed/offline.js)
+livetea_bundle(sw.js installed/sw.js offline-script offline-style)
 
-file(GLOB STYLES CONFIGURE_DEPENDS ${ASSETS}/styles/*.css)
-file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*.js ${CMAKE_SOURCE_DIR}/src/pages/*.c
+# The parts of the chat's stylesheet. Of two rules with the same specificity, the later one wins.
+set(STYLES
+    base/livetea.css
+    dialogs/choosers.css
+    files/files.css
+    reading/log.css
+    rooms/menus.css
+    messages/messages.css
+    notifications/notifications.css
+    old_browsers/old_browsers.css
+    messages/paste.css
+    people/person.css
+    people/picker.css
+    rooms/shell.css
+    reading/threads.css
+    files/uploads.css
+    rooms/welcome.css)
+list(TRANSFORM STYLES PREPEND ${ASSETS}/)
+file(GLOB ICON_USERS CONFIGURE_DEPENDS ${ASSETS}/*/*.js ${CMAKE_SOURCE_DIR}/src/pages/*.c
     ${CMAKE_SOURCE_DIR}/src/pages/*.heex ${CMAKE_SOURCE_DIR}/src/site/*.heex)
 list(TRANSFORM RARE_STYLES REPLACE "css$" "js" OUTPUT_VARIABLE STYLED_PARTS)
 list(REMOVE_ITEM ICON_USERS ${STYLED_PARTS})
 livetea_icons(icons.css ${ICON_USERS})
-livetea_minify(livetea.css ${ASSETS}/livetea.css ${STYLES} ${BUILT}/icons.css)
-livetea_minify(account.css ${ASSETS}/account.css)
-livetea_minify(translated.css ${ASSETS}/translated.css)
-livetea_minify(offline-style.txt ${ASSETS}/livetea.css ${ASSETS}/offline.css)
+livetea_minify(livetea.css ${STYLES} ${BUILT}/icons.css)
+livetea_minify(account.css ${ASSETS}/account/account.css)
+livetea_minify(translated.css ${ASSETS}/base/translated.css)
+livetea_minify(offline-style.txt ${ASSETS}/base/livetea.css ${ASSETS}/installed/offline.css)
 
-file(GLOB FAVICONS CONFIGURE_DEPENDS RELATIVE ${ASSETS} ${ASSETS}/favicon*.svg)
-list(TRANSFORM FAVICONS REPLACE "(.+)" "\\1=${ASSETS}/\\1")
+file(GLOB FAVICONS CONFIGURE_DEPENDS ${ASSETS}/notifications/favicon*.svg)
+list(TRANSFORM FAVICONS REPLACE ".*/(.+)" "\\1=\\0")
 list(TRANSFORM languages_scripts REPLACE ".*/(.+)" "\\1=\\0" OUTPUT_VARIABLE WORDS_FILES)
 set(ASSET_FILES
     phoenix.min.js=${phoenix_js}

@@ -1,5 +1,5 @@
-// Holds back what the server sends to a tab, and looks at the copy of a room (assets/kept.js).
-// Call `prepare` before the tab opens a page.
+// Holds back what the server sends to a tab, and looks at the copy of a room
+// (assets/rooms/kept.js). Call `prepare` before the tab opens a page.
 
 function inPage() {
   const held = window.held = { topics: [], frames: [] }, { attachShadow } = Element.prototype;

@@ -13,7 +13,7 @@ import { pause, until } from '../lib/wait.mjs';
 
 const count = Number(process.argv[2]);
 const IN_A_ROOM = 50, HISTORY = 50, WRITER_EVERY = 10, HEARTBEAT_MS = 4000;
-const waits = [10, 50, 50, 100, 50, 50, 300, 50, 50, 1000, 50, 50]; // assets/mover.js
+const waits = [10, 50, 50, 100, 50, 50, 300, 50, 50, 1000, 50, 50]; // assets/connection/mover.js
 const roomOf = number => `room-${Math.floor(number / IN_A_ROOM)}`;
 const wrong = [];
 

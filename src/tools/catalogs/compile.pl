@@ -1,4 +1,4 @@
-# Checks PO files, and turns them into the tables of base/words.h and assets/words.js.
+# Checks PO files, and turns them into the tables of base/words.h and assets/base/words.js.
 #
 #     compile.pl FOLDER livetea.pot [de.po | en-XA]...
 #

@@ -263,10 +263,11 @@ test('the lint rejects what iOS 16.4 lacks, unless the code checks for it', asyn
 });
 
 test('no rarely used script gets its own copy of the page\'s state', () => {
-  for (const name of fs.readdirSync(`${root}assets`).filter(one => /^rare_.*js$/.test(one))) {
+  const names = execFileSync(`${root}scripts/sources`, ['assets/*/rare_*.js'], { encoding: 'utf8' }).match(/.+/g);
+  for (const name of names) {
     // Without --minify, a comment names each module of a bundle.
-    const bundle = execFileSync('esbuild', [`assets/${name}`, '--bundle', '--external:style-*'], { cwd: root, encoding: 'utf8' });
-    assert.doesNotMatch(bundle, /\/\/ assets\/(app|connection|rare|setup_\w+)\.js/, name);
+    const bundle = execFileSync('esbuild', [name, '--bundle', '--external:style-*'], { cwd: root, encoding: 'utf8' });
+    assert.doesNotMatch(bundle, /\/\/ assets\/\w+\/(app|connection|rare|setup_\w+)\.js/, name);
   }
 });
 

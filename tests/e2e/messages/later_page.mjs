@@ -10,10 +10,12 @@ import { deadline, until } from '../../lib/wait.mjs';
 const limit = { timeout: deadline(120_000) };
 const read = name => fs.readFileSync(new URL(`../../../assets/${name}`, import.meta.url), 'utf8');
 const urlOf = source => `data:text/javascript,${encodeURIComponent(source)}`;
-const times = urlOf(read('later_times.js').replace('./words.js', urlOf(read('words.js'))));
+const times = urlOf(
+  read('later/later_times.js').replace('../base/words.js', urlOf(read('base/words.js'))),
+);
 const { checkTime, fieldValue, presets } = await import(times);
 const { readReminder } = await import(
-  urlOf(read('later_words.js').replace('./later_times.js', times))
+  urlOf(read('later/later_words.js').replace('./later_times.js', times))
 );
 
 test('any three phrases give a future time, or stay in the note', () => {

@@ -259,7 +259,7 @@ describe('in an open cluster', () => {
   });
 
   test('the minified stylesheet has the rules of its sources', limit, async () => {
-    const files = ['livetea.css', ...fs.readdirSync(`${top}/assets/styles`).sort().map(name => `styles/${name}`)];
+    const files = /set\(STYLES([^)]+)/.exec(fs.readFileSync(`${top}/src/web/CMakeLists.txt`, 'utf8'))[1].match(/\S+/g);
     const texts = [files.map(file => fs.readFileSync(`${top}/assets/${file}`, 'utf8')).join(''), await (await fetch(`${node.url}/assets/livetea.css`)).text()];
     // Values with var() keep their spelling.
     const [written, served] = await tab.page.evaluate(both => both.map(text => {

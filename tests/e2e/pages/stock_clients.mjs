@@ -1,5 +1,6 @@
-// assets/overrides.js relies on private parts of the stock clients. These tests run it with the
-// clients that the build serves, and fail if an upgrade removes such a part or stops using it.
+// assets/connection/overrides.js relies on private parts of the stock clients. These tests run it
+// with the clients that the build serves, and fail if an upgrade removes such a part or stops using
+// it.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
@@ -34,7 +35,7 @@ function load() {
   run('var window = globalThis, self = globalThis');
   run(stock('phoenix'));
   run(liveViewSource);
-  run(read('assets/overrides.js').replace(/^export const /gm, 'var ').replace(/^export /gm, ''));
+  run(read('assets/connection/overrides.js').replace(/^export const /gm, 'var ').replace(/^export /gm, ''));
   const live = run('new LiveView.LiveSocket("/live", Phoenix.Socket, {})');
   return { page, live, socket: live.socket, sockets, timers };
 }

@@ -1,0 +1,206 @@
+// The menu at one's own name, and its dialogs for a status and a pause (setup_me.js).
+//
+// The sidebar's foot has the present values, also where a phone hides it. Changes go over the
+// socket, so they work at any node.
+import style from "style-me";
+import { addStyle } from "../base/add_style.js";
+import { Ask } from "../dialogs/ask.js";
+import { Chooser } from "../dialogs/chooser.js";
+import { locale } from "../base/language.js";
+import { checkTime, morningIn } from "../later/later_times.js";
+import { Options } from "../dialogs/options.js";
+import { labelled, OwnForm, timeField } from "../later/own_form.js";
+import { ask, deliver, NO_RESPONSE } from "../forms/rare_forms.js";
+import { endPushes, mayLeave } from "./sign_out.js";
+import { tr, trc } from "../base/words.js";
+/** @import { TypedCommand } from "../box/commands.js" */
+/** @import { MenuWorld } from "./setup_me.js" */
+
+addStyle(style);
+
+const { make } = Options;
+const HOUR_S = 3600;
+const DAY_S = 24 * HOUR_S;
+const PAUSE_MAX_S = 366 * DAY_S;
+
+const ownName = () => /** @type {HTMLElement} */ (document.querySelector(".foot .me"));
+const pausedText = () => document.getElementById("paused")?.textContent ?? "";
+/** @param {number} ms  since 1970 */
+const secondsUntil = ms => Math.ceil((ms - Date.now()) / 1000);
+
+/** Resolves to a sentence about the failure, or to "".
+ * @param {MenuWorld} world @param {Record<string, string | number>} fields
+ * @returns {Promise<string>} */
+async function save(world, fields) {
+  const { number, exists, refused, wait } = await ask(world, "form", { fields });
+  if (number || exists) return "";
+  return (
+    refused ?? (wait ? NO_RESPONSE : tr("This was not saved. Reload the page, and try again."))
+  );
+}
+
+/** Returns a list to choose from, and a function that gives the chosen time in seconds from now.
+ * @param {Record<string, () => number>} times  by label */
+function durations(times) {
+  const select = make("select", {}, ...Object.keys(times).map(label => new Option(label)));
+  return { select, seconds: () => Object.values(times)[select.selectedIndex]() };
+}
+
+/** @param {MenuWorld} world @param {TypedCommand} [typed] */
+export function status(world, typed) {
+  const { status: present = "", ends } = ownName().dataset;
+  const value = typed?.rest.trim() || present;
+  const field = make("input", { type: "text", value, autocomplete: "off" });
+  const keepsEnd = present !== "" && Number(ends) > 0;
+  const { select, seconds } = durations({
+    // Translators: the status ends at the time that was chosen earlier.
+    ...(keepsEnd && { [tr("As before")]: () => Math.max(1, secondsUntil(Number(ends))) }),
+    [tr("Until cleared")]: () => 0,
+    [tr("1 hour")]: () => HOUR_S,
+    [tr("4 hours")]: () => 4 * HOUR_S,
+    [trc("how long a status lasts", "Today")]: () => secondsUntil(new Date().setHours(24, 0, 0, 0)),
+    [tr("1 week")]: () => 7 * DAY_S,
+  });
+  const buttons = {
+    // Translators: a button that removes one's status.
+    ...(present && { [tr("Clear")]: () => save(world, { do: "status", text: "" }) }),
+    [tr("Save")]: () => save(world, { do: "status", text: field.value, expires_in: seconds() }),
+  };
+  const content = [labelled(tr("Your status"), field), labelled(tr("For how long"), select)];
+  new OwnForm(tr("Set a status"), content, buttons, typed?.done);
+  field.select();
+}
+
+/** Reads "30", "for 45 minutes" or "2h". Returns the seconds, or 0. @param {string} text */
+function readDuration(text) {
+  const match = /^(?:for )?(\d+(?:\.\d+)?) *(?:m|mins?|minutes?|(h|hours?)|(d|days?))?$/i.exec(
+    text,
+  );
+  if (!match) return 0;
+  const [, count, hours, days] = match;
+  if (days) return Math.round(+count * DAY_S);
+  return Math.round(+count * (hours ? HOUR_S : 60));
+}
+
+/** @param {MenuWorld} world @param {number} seconds */
+const pauseFor = (world, seconds) =>
+  seconds > 0 && seconds <= PAUSE_MAX_S
+    ? save(world, { do: "pause", expires_in: seconds })
+    : tr("Choose a time in the future, at most a year from now.");
+
+/** @param {MenuWorld} world @param {TypedCommand} [typed] */
+function showPause(world, typed) {
+  const end = timeField();
+  // Translators: the label of a field for a date and time.
+  const until = Object.assign(labelled(tr("Until"), end), { hidden: true });
+  const tomorrow = morningIn(new Date(), 1);
+  const morning = tomorrow.toLocaleTimeString(locale, { timeStyle: "short" });
+  const { select, seconds } = durations({
+    [tr("30 minutes")]: () => HOUR_S / 2,
+    [tr("1 hour")]: () => HOUR_S,
+    [tr("2 hours")]: () => 2 * HOUR_S,
+    // Translators: %s is a time of day.
+    [tr("Until tomorrow at %s", morning)]: () => secondsUntil(+tomorrow),
+    [tr("Until another time")]: () => secondsUntil(Date.parse(end.value)),
+  });
+  select.onchange = () => {
+    until.hidden = select.selectedIndex < select.length - 1;
+  };
+  const buttons = {
+    // Translators: a button that turns notifications on again.
+    ...(pausedText() && { [tr("Resume")]: () => save(world, { do: "resume" }) }),
+    // Translators: a button that pauses notifications.
+    [tr("Pause")]: () =>
+      (!until.hidden && checkTime(end.value, new Date())) || pauseFor(world, seconds()),
+  };
+  const help =
+    pausedText() || tr("None of your devices is notified. Others can see that you have paused.");
+  const content = [make("p", {}, help), labelled(tr("For how long"), select), until];
+  return new OwnForm(tr("Pause notifications"), content, buttons, typed?.done);
+}
+
+/** "/dnd 2h" and "/dnd off" need no dialog. @param {MenuWorld} world @param {TypedCommand} [typed] */
+export async function pause(world, typed) {
+  const text = typed?.rest.trim() ?? "",
+    seconds = readDuration(text);
+  // Translators: both values are commands, which are typed in English.
+  let error =
+    text &&
+    tr("Choose a time here, or type a command like %1$s or %2$s.", "/dnd 2 hours", "/dnd off");
+  if (seconds) error = await pauseFor(world, seconds);
+  else if (/^off$/i.test(text)) error = await save(world, { do: "resume" });
+  if (text && !error) typed?.done();
+  else showPause(world, typed).explain(error);
+}
+
+/** @param {MenuWorld} world */
+async function resume(world) {
+  const error = await save(world, { do: "resume" });
+  if (error) showPause(world).explain(error);
+}
+
+/** @param {MenuWorld} world */
+export const settings = world => world.load(world.pageAt(), "/-/settings");
+/** @param {MenuWorld} world */
+export const admin = world => world.load(world.pageAt(), "/-/admin");
+
+/** @param {MenuWorld} world */
+async function signOut(world) {
+  /** @param {string} [text] */
+  const explain = text => text && Ask.show({ title: tr("You are still signed in"), text });
+  if ("proxy" in ownName().dataset)
+    return explain(tr("You came in through your company's login. To sign out, sign out there."));
+  if (!mayLeave()) return;
+  if (world.device.record) await endPushes(world.device.unsubscribe());
+  const node = (await world.isHomeReady()) || world.pageAt();
+  const fields = { _csrf_token: world.csrf, do: "end-session", id: "current" };
+  return deliver(world, { node, back: "/-/settings", fields }, explain);
+}
+
+/** In the finder, a quick Enter may have been meant for a search. @param {MenuWorld} world */
+export async function askSignOut(world) {
+  if ((await Ask.show({ title: tr("Sign out of this browser?"), yes: tr("Sign out") })) !== null)
+    await signOut(world);
+}
+
+/** Moves the focus through the rows. @param {HTMLElement[]} rows @param {KeyboardEvent} event */
+function onArrow(rows, { key, target }) {
+  const at = rows.findIndex(row => row === target);
+  const next = { ArrowDown: (at + 1) % rows.length, ArrowUp: at - 1, Home: 0, End: -1 }[key];
+  if (next !== undefined) rows.at(next)?.focus();
+  return next !== undefined;
+}
+
+/** @param {MenuWorld} world @param {HTMLElement} name  the link that was clicked */
+export function menu(world, name) {
+  /** @type {HTMLElement[]} */
+  const rows = [];
+  /** @param {string} icon @param {string} label @param {(world: MenuWorld) => unknown} act */
+  const add = (icon, label, act, detail = "") => {
+    const row = make(
+      "button",
+      {},
+      make("span", { className: `icon ${icon}`, ariaHidden: "true" }),
+      label,
+    );
+    if (detail) row.append(make("small", { dir: "auto" }, detail));
+    row.onclick = () => {
+      row.closest("dialog")?.close();
+      act(world);
+    };
+    rows.push(row);
+  };
+  const present = ownName().dataset.status;
+  add("i-pencil", present ? tr("Change your status") : tr("Set a status"), status, present);
+  if (pausedText()) add("i-bell", tr("Resume notifications"), resume, pausedText());
+  add("i-bell-off", pausedText() ? tr("Change the pause") : tr("Pause notifications"), pause);
+  add("i-settings", tr("Settings"), settings);
+  if (document.querySelector(".foot[data-admin]")) add("i-users", tr("Administration"), admin);
+  add("i-log-out", tr("Sign out"), signOut);
+  const dialog = Chooser.open("own-menu", tr("Status and settings"), rows, event =>
+    onArrow(rows, event),
+  );
+  const { left, top, bottom } = name.getBoundingClientRect();
+  const above = top - dialog.offsetHeight - 12;
+  dialog.style.setProperty("--at", `${above > 0 ? above : bottom + 4}px 0 0 ${left - 8}px`);
+}

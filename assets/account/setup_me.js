@@ -1,0 +1,40 @@
+// The ways to the menu at one's own name (rare_me.js): a click, the finder and typed commands.
+import { csrf, device, live } from "../connection/app.js";
+import { features } from "../box/commands.js";
+import { Finder } from "../rooms/finder.js";
+import { People } from "../people/people.js";
+import { whenLoaded } from "../connection/rare.js";
+import { world } from "../forms/setup_forms.js";
+import { tr } from "../base/words.js";
+
+/** @typedef {typeof world & {csrf: string, device: typeof device}} MenuWorld */
+
+/** @param {string} name  of an export @returns {(detail?: unknown) => unknown} */
+const opener = name => detail =>
+  whenLoaded("me", me => me[name]({ ...world, csrf, device }, detail));
+
+if (People.haveAccounts) {
+  features["/status"] = opener("status");
+  features["/dnd"] = opener("pause");
+  const labels = {
+    settings: tr("Settings"),
+    status: tr("Set a status"),
+    pause: tr("Pause notifications"),
+    admin: document.querySelector("[data-admin]") ? tr("Administration") : "",
+    askSignOut: tr("Sign out"),
+  };
+  for (const [value, label] of Object.entries(labels))
+    Finder.more.push({ value, icon: "i-arrow-right", label, act: opener(value) });
+}
+
+// Without a connection, the name stays a link to the settings.
+addEventListener(
+  "click",
+  event => {
+    const name = event.target instanceof Element && event.target.closest("a[data-me]");
+    if (!name || event.ctrlKey || event.metaKey || !live.isConnected()) return;
+    event.preventDefault();
+    opener("menu")(name);
+  },
+  true,
+);

@@ -1,0 +1,27 @@
+// Recognizes commands, such as those of Slack and its apps. A few of them open a feature. The
+// others get a warning, because everybody in the room would read them.
+import { tr } from "../base/words.js";
+/** @import { Box } from "./box.js" */
+
+/**
+ * @typedef {object} TypedCommand
+ * @property {string} rest      the text after the command
+ * @property {Box} box          where it was typed
+ * @property {() => void} done  empties that draft; until then, the typed text is kept
+ */
+
+/** The functions that open features, by command in lower case, such as "/call". A function returns
+ * false if its feature is not available here, and the warning appears instead.
+ * @type {Record<string, (typed: TypedCommand) => unknown>} */
+export const features = {};
+
+// A path such as /etc/hosts is not a command.
+const COMMAND = /^\s*\/[\p{L}\p{M}\p{N}_-]+(?=\s|$)/u;
+
+/** Returns the command that the text begins with, such as "/remind". @param {string} text */
+export const commandIn = text => COMMAND.exec(text)?.[0].trim();
+
+/** @param {string} command */
+export const commandWarning = command =>
+  // Translators: %s is what was typed, such as /giphy.
+  tr("This chat has no command %s. Everybody in the room would see your text.", command);

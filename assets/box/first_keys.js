@@ -1,0 +1,21 @@
+// A page is drawn before app.js runs. Until then, this script focuses the message box when the
+// user types. The autofocus attribute is not used, because it could open a phone's keyboard.
+import { isLost } from "../base/keys.js";
+
+/** @param {KeyboardEvent} event */
+function focusBox(event) {
+  const box = document.getElementById("reply") ?? document.getElementById("compose");
+  if (isLost(event)) box?.focus({ preventScroll: true });
+}
+
+addEventListener("keydown", focusBox);
+addEventListener("DOMContentLoaded", () => removeEventListener("keydown", focusBox));
+
+// The sidebar's sections must also be folded before they are drawn (setup_attention.js).
+const { dataset } = document.documentElement;
+const csrf = document.querySelector("meta[name=csrf-token]")?.getAttribute("content");
+try {
+  dataset.folded = localStorage.getItem(`livetea ${csrf?.slice(0, 22)} folded`) ?? "";
+} catch {
+  dataset.folded = ""; // the user has blocked the storage
+}

@@ -1,0 +1,92 @@
+// Keeps files and account pictures loading. When the page has moved to another node, their URLs
+// lead there, with a token, because the browser may have no cookie for that host. A picture or
+// player that fails twice becomes a download.
+import { Options } from "../dialogs/options.js";
+
+export class FileUrls {
+  /** @param {() => string} serving  origin of the node that serves the page now */
+  constructor(serving) {
+    this.serving = serving;
+    this.token = "";
+    /** @type {WeakSet<Element>} */
+    this.retried = new WeakSet();
+    /** @type {WeakMap<Element, Element>} what each card of a failed file has replaced */
+    this.failed = new WeakMap();
+    document.addEventListener("error", ({ target }) => this.onError(target), true);
+  }
+
+  /** Is empty while the page's origin serves it. */
+  base() { return this.serving() === location.origin ? "" : this.serving(); }
+
+  /** Returns the URL of the same file at the serving node. @param {string} url */
+  of(url, isDownload = url.includes("download=1")) {
+    const query = [/\bkey=[\w-]+/.exec(url), isDownload && "download=1", this.base() && this.token && `token=${encodeURIComponent(this.token)}`].filter(Boolean).join("&");
+    return this.base() + new URL(url, location.href).pathname + (query && `?${query}`);
+  }
+
+  /** @param {Element} element */
+  point(element) {
+    for (const name of ["href", "src", "poster"]) {
+      const url = element.getAttribute(name);
+      if (!url || url === this.of(url)) continue;
+      if (name === "src" && element instanceof HTMLMediaElement) this.load(element);
+      else element.setAttribute(name, this.of(url));
+    }
+  }
+
+  /** Leaves loaded pictures and begun videos alone: a new URL would load them again. */
+  pointAll() {
+    if (this.token) for (const one of FileUrls.all()) if (!(one.complete && one.naturalWidth) && !one.currentTime) this.point(one);
+  }
+
+  /** @returns {NodeListOf<any>} */
+  static all() {
+    return document.querySelectorAll(":is(.files, .ava, .viewer) :is(a, img, video, audio)");
+  }
+
+  /** After connecting, failed files get another chance: their node may have been down. */
+  revive() {
+    this.retried = new WeakSet();
+    for (const card of document.querySelectorAll(".files .file")) {
+      const before = this.failed.get(card), media = before?.querySelector("img, video, audio");
+      if (!before || !media) continue;
+      card.replaceWith(before);
+      this.load(media);
+    }
+    this.pointAll();
+  }
+
+  /** Loads a picture or video again. A video keeps its position. @param {any} media */
+  load(media) {
+    const { currentTime, paused } = media;
+    media.src = this.of(media.src);
+    if (!currentTime) return;
+    media.currentTime = currentTime;
+    if (!paused) media.play().catch(() => {});
+  }
+
+  /** @param {any} media */
+  onError(media) {
+    if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video, audio)")) return;
+    if (!this.retried.has(media)) {
+      this.retried.add(media);
+      // A long video may outlive several tokens, so progress earns it another retry.
+      const { currentTime } = media;
+      media.ontimeupdate = () => media.currentTime > currentTime + 10 && this.retried.delete(media);
+      setTimeout(() => this.load(media), 1000);
+      return;
+    }
+    const whole = media.closest(".shot, figure");
+    if (!whole) return media.remove();
+    const card = whole.querySelector(".file")?.cloneNode(true) ?? FileUrls.card(this.of(whole.href, true), media.alt, whole.dataset.size);
+    this.failed.set(card, whole);
+    whole.replaceWith(card);
+  }
+
+  /** As in src/pages/attachments.c. @param {string} href @param {string} name @param {string} size */
+  static card(href, name, size) {
+    const { make } = Options;
+    return make("a", { className: "file", href, target: "_blank", download: "" },
+      make("span", { className: "icon i-download", ariaHidden: "true" }), make("bdi", {}, name), " ", make("small", {}, size));
+  }
+}

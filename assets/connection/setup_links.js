@@ -1,0 +1,118 @@
+// Loads pages from the node that serves this one, with the drafts. Also stores
+// what the offline page needs (offline.js).
+import { csrf, hooks, live, outbox, person, store } from "./app.js";
+import { pack, post, unpack, VISITOR_PARCEL } from "./carry.js";
+import { findReady, hasPages, nodes, pageAt } from "./connection.js";
+import { Links } from "./links.js";
+import { hasPendingLink } from "./overrides.js";
+import { resume } from "./setup_session.js";
+/** @import { Parcel } from "./carry.js" */
+/** @import { Known } from "../installed/offline.js" */
+
+const PROBE_MS = 4000;
+const HOME_MS = 1500; // a click waits this long for the node that the page came from
+
+const visitorName = () => document.querySelector(".foot .me[href='/'] .name")?.textContent ?? "";
+/** The browser may have no cookie for another host, so a visitor's form needs these. */
+const tokens = () => ({
+  _csrf_token: csrf,
+  resume: resume.token,
+  session: document.getElementById("lt")?.dataset.phxSession ?? "",
+});
+
+/** A node of release 0.3.0 ignores drafts. It does not answer this probe, so they stay here too.
+ * @param {string} node @param {Record<string, string>} fields
+ * @param {Partial<Parcel>} [label] */
+export async function leaveFor(node, fields, label) {
+  const hasDrafts = store.keys(`${person} draft `).length > 0;
+  const isSure = hasDrafts && !!await findReady([node], PROBE_MS, true);
+  post(node, { ...fields, drafts: pack(store, { person, ...label }, isSure) });
+}
+
+/** Is the node back that the page came from? The browser has its cookie and its drafts there. */
+export const isHomeReady = () => findReady([location.origin], HOME_MS);
+
+/** @param {string} node @param {string} back */
+export async function load(node, back) {
+  const isAccount = document.querySelector("[href$='/-/settings']"), name = visitorName();
+  const from = location.pathname + location.search;
+  const needsSignIn = isAccount && new URL(node).hostname !== location.hostname;
+  if (node === location.origin || (needsSignIn && live.isConnected() && await isHomeReady())) {
+    location.assign(location.origin + back);
+  } else {
+    // A node of release 0.3.0 refuses this form without the tokens.
+    leaveFor(node, { ...isAccount && tokens(), back }, { name, from });
+  }
+}
+
+// The client loads a page anew when a node refuses its join, as after a removal from the room.
+// Its address names the node that the page came from, which may be gone.
+const redirect = live.redirect.bind(live);
+live.redirect = async (to, ...rest) => {
+  const url = new URL(to, location.href), node = pageAt();
+  if (node === location.origin || url.origin !== location.origin) return redirect(to, ...rest);
+  live.disconnect();
+  if (await findReady([location.origin], PROBE_MS, true)) redirect(to, ...rest);
+  else load(node, url.pathname + url.search);
+};
+
+export const links = new Links({
+  nodes: hasPages && nodes.length ? nodes : [location.origin],
+  pageAt,
+  isJoined: () => live.isConnected() && !!document.querySelector("#lt.phx-connected"),
+  isLeaving: () => hasPendingLink(live),
+  patch: (path, replace) => live.js().patch(path, { replace }),
+  load,
+});
+// The client sets its class for a connection after the change.
+hooks.afterPatch.push(() => links.wish && setTimeout(() => links.resume()));
+
+// The form for the name is posted over HTTP, because the response sets a cookie.
+addEventListener("submit", event => {
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  if (pageAt() === location.origin || form.getAttribute("action") !== "/session") return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  /** @type {Record<string, string>} */
+  const fields = { ...Object.fromEntries(/** @type {any} */ (new FormData(form))), ...tokens() };
+  if ("forget" in fields) post(pageAt(), fields);
+  else leaveFor(pageAt(), fields);
+}, true);
+
+// Only a visitor with the same name gets the drafts that came from another host.
+hooks.start.unshift(() => {
+  const parcel = JSON.parse(store.getItem(VISITOR_PARCEL) ?? "null");
+  const offerName = () => {
+    const field = document.querySelector("#name-form [name=name]");
+    if (field instanceof HTMLInputElement) field.value ||= parcel.name;
+    return field;
+  };
+  if (!parcel) return;
+  if (offerName()) return void hooks.joined.push(offerName);
+  if (parcel.name === visitorName()) unpack(store, person, parcel.items);
+  store.removeItem(VISITOR_PARCEL);
+  outbox.read();
+});
+
+/** Keeps the names of the open room, of one that waits for a connection, and of those with drafts
+ * or unsent messages. */
+export function remember() {
+  if (resume.isRefused) return;
+  const key = `${person} offline`, form = document.querySelector("#compose-form");
+  /** @type {Known} */
+  const known = { rooms: {}, ...JSON.parse(store.getItem(key) ?? "{}"), name: visitorName() };
+  const title = document.querySelector(".head h1 .name") ?? document.querySelector(".head h1");
+  const drafts = store.keys(`${person} draft `).map(one => one.split(/[ #]/)[3]);
+  if (form) known.room = form.getAttribute("action") ?? "";
+  if (form) known.rooms[known.room] = title?.textContent?.replace(/^# /, "") ?? "";
+  const next = `/${links.wish?.path.split("/")[1]}`;
+  const wanted = [known.room, next, ...drafts, ...outbox.messages.map(({ room }) => room)];
+  for (const room of wanted) {
+    const name = document.getElementById(room)?.querySelector(".name")?.textContent;
+    if (name) known.rooms[room] ??= name;
+  }
+  for (const room in known.rooms) if (!wanted.includes(room)) delete known.rooms[room];
+  store.setItem(key, JSON.stringify(known));
+}
+hooks.start.push(remember, () => store.setItem("livetea-nodes", hasPages ? nodes.join(" ") : ""));
+addEventListener("phx:navigate", () => setTimeout(remember));

@@ -1,0 +1,75 @@
+// A small dialog: a question, perhaps with a field, and two buttons.
+import { direct } from "../base/direction.js";
+import { tr } from "../base/words.js";
+
+export class Ask {
+  /**
+   * Resolves to the text of the field, or "" without one. Resolves to null if the user cancels.
+   * @param {object} question
+   * @param {string} question.title
+   * @param {string} [question.text]    what happens
+   * @param {string} [question.quote]   the message that it is about
+   * @param {string} [question.yes]     name of the button that does it; without it, only "Close"
+   * @param {boolean} [question.isBad]  it cannot be undone
+   * @param {string} [question.refused] why the last try failed
+   * @param {{label: string, value: string, max: number}} [question.field]
+   * @returns {Promise<string | null>}
+   */
+  static show({ title, text = "", quote = "", yes = "", isBad = false, refused = "", field }) {
+    const dialog = document.createElement("dialog"), form = document.createElement("form");
+    const heading = Ask.add(form, "h2", title);
+    heading.id = "ask-title";
+    dialog.setAttribute("aria-labelledby", heading.id);
+    dialog.className = "ask";
+    form.method = "dialog";
+    if (quote) direct(Ask.add(form, "blockquote", quote, "excerpt"), quote);
+    if (text) Ask.add(form, "p", text);
+    const input = document.createElement("input");
+    if (field) {
+      Object.assign(input, { type: "text", ariaLabel: field.label, value: field.value, maxLength: field.max, autocomplete: "off" });
+      form.append(input);
+    }
+    if (refused) Ask.add(form, "p", refused, "refusal").role = "alert";
+    const buttons = Ask.add(form, "div", "", "row");
+    const cancel = Ask.button(buttons, yes ? tr("Cancel") : tr("Close"), () => dialog.close(), "quiet");
+    if (yes) Ask.add(buttons, "button", yes, isBad ? "bad" : "");
+    dialog.append(form);
+    document.body.append(dialog);
+    const before = /** @type {HTMLElement | null} */ (document.activeElement);
+    dialog.showModal();
+    (field ? input : cancel).focus();
+    return new Promise(resolve => {
+      let answer = /** @type {string | null} */ (null);
+      form.addEventListener("submit", event => {
+        event.stopPropagation();
+        answer = field ? input.value.trim() : "";
+      });
+      dialog.addEventListener("close", () => {
+        dialog.remove();
+        before?.focus({ preventScroll: true });
+        resolve(answer);
+      });
+    });
+  }
+
+  /** @param {Element} parent @param {string} tag @param {string} text @param {string} [className] */
+  static add(parent, tag, text, className = "") {
+    const element = document.createElement(tag);
+    element.textContent = text;
+    element.className = className;
+    parent.append(element);
+    return element;
+  }
+
+  /** @param {Element} parent @param {string} name @param {(() => void) | null} onclick
+   * @param {string} [className]  "icon i-NAME" shows that icon instead of the name */
+  static button(parent, name, onclick, className = "") {
+    const isIcon = className.startsWith("icon ");
+    const button = Object.assign(Ask.add(parent, "button", isIcon ? "" : name, isIcon ? "" : className), { type: "button", onclick });
+    if (isIcon) {
+      button.ariaLabel = button.title = name;
+      Ask.add(button, "span", "", className).ariaHidden = "true";
+    }
+    return button;
+  }
+}

@@ -1,0 +1,58 @@
+// Catches the forms that a page which has moved would send to the node that it has left.
+// rare_forms.js sends them. The settings have a bundle of their own, which offers its forms,
+// pictures and requests about pushes in events.
+import { live, say } from "../connection/app.js";
+import { revealOrigin } from "../connection/carry.js";
+import { pageAt } from "../connection/connection.js";
+import { rare } from "../connection/rare.js";
+import { isHomeReady, leaveFor, load } from "../connection/setup_links.js";
+import { resume } from "../connection/setup_session.js";
+
+const PUSH_MS = 60_000; // a test waits for the push service
+
+const hasMoved = () => pageAt() !== location.origin && live.isConnected();
+export const world = { say, pageAt, isHomeReady, leaveFor, load };
+/** @typedef {typeof world} FormsWorld */
+
+/** @param {Event} event @param {SubmitEvent} submit */
+function take(event, { target, submitter }) {
+  if (!hasMoved()) return;
+  // An old node takes only the form itself, and needs the cookie for it.
+  if (resume.isOldNode) {
+    const form = /** @type {HTMLFormElement} */ (target),
+      url = new URL(form.action);
+    const hasCookie = new URL(pageAt()).hostname === location.hostname;
+    if (!hasCookie || form.method !== "post") return;
+    revealOrigin();
+    form.action = pageAt() + url.pathname + url.search;
+    return;
+  }
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  rare("forms").then(({ send }) => send(world, target, submitter));
+}
+
+addEventListener("livetea:form", event => take(event, /** @type {CustomEvent} */ (event).detail));
+// This runs after the page's own handlers, and before the stock client's, which is on the window.
+document.addEventListener("submit", event => {
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  const isPlain = form.matches("#lt form:not([phx-submit], [method=dialog])");
+  if (isPlain && !event.defaultPrevented) take(event, event);
+});
+addEventListener("livetea:picture", event => {
+  const { detail } = /** @type {CustomEvent} */ (event);
+  if (!hasMoved() || resume.isOldNode) return;
+  detail.token = rare("forms").then(({ upload }) => upload(world, detail.body));
+});
+addEventListener("livetea:push", event => {
+  const { detail } = /** @type {CustomEvent} */ (event),
+    { request, fields } = detail;
+  if (hasMoved())
+    detail.reply = new Promise(resolve => {
+      say
+        .push("push", { request, fields }, PUSH_MS)
+        .receive("ok", resolve)
+        .receive("error", resolve)
+        .receive("timeout", resolve);
+    });
+});

@@ -1,0 +1,200 @@
+// The form for a reminder, and the buttons of the page Later. All changes go through the outbox, so
+// they survive a lost connection.
+import style from "style-later";
+import { addStyle } from "../base/add_style.js";
+import { Ask } from "../dialogs/ask.js";
+import { checkTime, fieldValue, presets } from "./later_times.js";
+import { readReminder } from "./later_words.js";
+import { Options } from "../dialogs/options.js";
+import { labelled, OwnForm, timeField } from "./own_form.js";
+import { tr } from "../base/words.js";
+/** @import { TypedCommand } from "../box/commands.js" */
+/** @import { Message } from "../connection/outbox.js" */
+/** @import { LaterWorld } from "./setup_later.js" */
+
+const AGAIN_MS = 250;
+const WAITING = tr("This will be saved when the connection is back.");
+
+addStyle(style);
+
+const { make } = Options;
+
+/** Opens a form that offers times.
+ * @param {LaterWorld} world
+ * @param {{title: string, content?: Node[], typed?: Date, done?: () => void}} parts
+ *   `typed` is a time from the command
+ * @param {(due: () => Date) => string | Promise<string>} save  gives its error, or "". The user may
+ *   choose another time while it waits. */
+function askTime({ shortTime }, { title, content = [], typed, done }, save) {
+  const list = make("div", { className: "presets" });
+  const time = timeField();
+  if (typed) time.value = fieldValue(typed);
+  let due = new Date(time.value);
+  const takeField = () => {
+    const problem = checkTime(time.value, new Date());
+    if (problem) time.focus();
+    else due = new Date(time.value);
+    return problem;
+  };
+  time.oninput = () => checkTime(time.value, new Date()) || takeField();
+  const fields = [...content, list, labelled(tr("Another date and time"), time)];
+  const buttons = { [tr("Set reminder")]: () => takeField() || save(() => due) };
+  const form = new OwnForm(title, fields, buttons, done);
+  // Translators: a button for the time that was typed after /remind.
+  const times = typed ? { [tr("As you typed")]: () => typed, ...presets } : presets;
+  /** @param {[string, (now: Date) => Date]} preset */
+  const addPreset = ([name, dueAt]) => {
+    // The form may stay open for a while. "Tomorrow" then still means the day that it shows.
+    const shown = dueAt(new Date());
+    const isFixed = +dueAt(new Date(Date.now() + 1000)) === +shown;
+    const button = Ask.button(list, name, () => {
+      due = isFixed && +shown > Date.now() ? shown : dueAt(new Date());
+      form.run(() => save(() => due));
+    });
+    Ask.add(button, "span", shortTime(shown));
+  };
+  Object.entries(times).forEach(addPreset);
+  form.dialog.classList.add("remind");
+  list.querySelector("button")?.focus();
+  return form;
+}
+
+/** @param {LaterWorld} world @param {string} room @param {number} about
+ * @param {string} body  of later_set: "no", "0" or a time in ms */
+function set({ outbox, tell }, room, about, body) {
+  outbox.add(room, body, { kind: "later_set", about });
+  if (!outbox.ask) tell(WAITING);
+}
+
+/** Asks when a message should come back.
+ * @param {LaterWorld} world @param {string} room @param {number} number */
+export function remindOf(world, room, number) {
+  askTime(world, { title: tr("Remind me of this message") }, due => {
+    set(world, room, number, String(+due()));
+    return "";
+  });
+}
+
+/** Requests the path of the person's conversation with themselves, which the node creates if it is
+ * missing. Keeps trying while the form is open.
+ * @param {LaterWorld} world @param {OwnForm} form
+ * @returns {Promise<{room?: string, refused?: string}>} */
+async function findOwnRoom({ outbox, say }, form) {
+  while (form.dialog.open) {
+    /** @type {{room?: string, refused?: string, wait?: number}} */
+    const reply = await new Promise(resolve => {
+      const again = () => resolve({ wait: AGAIN_MS });
+      if (!outbox.ask) again();
+      else
+        say
+          .push("own_room", {}, 3000)
+          .receive("ok", resolve)
+          .receive("error", again)
+          .receive("timeout", again);
+    });
+    if (reply.room || reply.refused) return reply;
+    if (Object.keys(reply).length === 0)
+      return { refused: tr("This node must be upgraded before it can set reminders.") };
+    await new Promise(done => {
+      setTimeout(done, reply.wait ?? AGAIN_MS);
+    });
+  }
+  return {};
+}
+
+/** Asks for a note and its time. The typed command stays a draft until the outbox has the note.
+ * @param {LaterWorld} world @param {Omit<TypedCommand, "box">} [typed] */
+export function remind(world, typed) {
+  const read = readReminder(typed?.rest ?? "", new Date());
+  const note = make("textarea", { value: read.note });
+  // Translators: "It" is the reminder's note.
+  const help = make("p", {}, tr("It is kept in your conversation with yourself."));
+  // Translators: a noun, the text of a reminder.
+  const content = [labelled(tr("Note"), note), help];
+  const checkNote = () => {
+    if (note.value.trim()) return "";
+    note.focus();
+    return tr("Write what the reminder is about.");
+  };
+  /** @param {() => Date} due @returns {Promise<string>} */
+  const send = async due => {
+    const slow = setTimeout(
+      () => form.explain(tr("Waiting for the chat. Keep this form open.")),
+      1000,
+    );
+    const { room, refused } = await findOwnRoom(world, form);
+    clearTimeout(slow);
+    if (!room || !form.dialog.open) return refused ?? tr("Cancelled.");
+    const problem = checkNote(); // the user may have changed the note meanwhile
+    if (!problem) world.outbox.add(room, note.value.trim(), { remind: +due() });
+    return problem;
+  };
+  const parts = { title: tr("New reminder"), content, typed: read.due, done: typed?.done };
+  const form = askTime(world, parts, due => checkNote() || send(due));
+  if (!note.value) note.focus();
+}
+
+let keepsFocus = false;
+
+/** A row loses the focus when it moves or goes. This returns the focus to it, or to its neighbour.
+ * @param {LaterWorld} world */
+function keepFocus({ hooks }) {
+  /** @type {(Element | null | undefined)[]} */
+  let places = [];
+  keepsFocus = true;
+  hooks.beforePatch.push(() => {
+    const row = document.activeElement?.closest(".saved > li");
+    const next = (row?.nextElementSibling ?? row?.previousElementSibling)?.querySelector("a");
+    places = row ? [document.activeElement, next, document.getElementById("later")] : [];
+  });
+  hooks.afterPatch.push(() => {
+    const place = places.find(one => one?.isConnected);
+    if (place instanceof HTMLElement && document.activeElement === document.body)
+      place.focus({ preventScroll: true });
+  });
+}
+
+/** @type {{number: number, restore: () => void}[]} the rows marked as done, the newest last */
+const finished = [];
+const undo = () => finished.pop()?.restore();
+
+addEventListener("keydown", event => {
+  const isUndo = (event.ctrlKey || event.metaKey) && !event.shiftKey && event.key === "z";
+  const isTyping = document.activeElement?.closest("input, textarea, dialog");
+  if (!isUndo || isTyping || !finished.length || !document.querySelector(".on-later")) return;
+  event.preventDefault();
+  undo();
+});
+
+/** Handles a button of the page Later. @param {LaterWorld} world @param {HTMLElement} button */
+export function press(world, button) {
+  const row = button.closest("li");
+  if (!row) return remind(world);
+  if (!keepsFocus) keepFocus(world);
+  const [, name, number] = row.querySelector("a")?.pathname.split("/") ?? [];
+  if (button.dataset.later === "time") return remindOf(world, `/${name}`, +number);
+  set(world, `/${name}`, +number, "no");
+  const { due = "0" } = button.dataset;
+  finished.push({ number: +number, restore: () => set(world, `/${name}`, +number, due) });
+}
+
+/** Confirms a change that the cluster has stored.
+ * @param {LaterWorld} world @param {Message} message */
+export function confirm({ tell, shortTime }, { text, about }) {
+  if (text === "no") tell(tr("Marked as done."));
+  else if (text === "0") tell(tr("Saved for later."));
+  // Translators: %s is a time, perhaps after a date.
+  else tell(tr("Reminder set for %s.", shortTime(new Date(+text))));
+  const note = document.querySelector("body > .note");
+  if (!note || text !== "no" || finished.at(-1)?.number !== about) return;
+  const button = Ask.button(
+    note,
+    tr("Undo"),
+    () => {
+      button.remove();
+      undo();
+    },
+    "undo",
+  );
+  button.ariaKeyShortcuts = "Control+Z";
+}

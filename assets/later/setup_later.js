@@ -1,0 +1,32 @@
+// The ways to a reminder: a message's menu, /remind, and the page Later. See rare_later.js.
+import { hooks, outbox, say } from "../connection/app.js";
+import { features } from "../box/commands.js";
+import { People } from "../people/people.js";
+import { rare, whenLoaded } from "../connection/rare.js";
+import { actions } from "../messages/setup_messages.js";
+import { shortTime } from "../base/times.js";
+
+const world = {
+  hooks,
+  outbox,
+  say,
+  shortTime,
+  tell: (/** @type {string} */ sentence) => actions.tell(sentence),
+};
+/** @typedef {typeof world} LaterWorld */
+
+actions.remindOf = (room, number) =>
+  whenLoaded("later", later => later.remindOf(world, room, number));
+features["/remind"] = typed =>
+  People.haveAccounts && whenLoaded("later", later => later.remind(world, typed));
+document.addEventListener("click", ({ target, detail }) => {
+  const button = target instanceof Element && target.closest("[data-later]");
+  // The second click of a double click could hit the next row.
+  if (button && detail < 2) whenLoaded("later", later => later.press(world, button));
+});
+
+const { onSent } = outbox;
+outbox.onSent = (message, number) => {
+  onSent(message, number);
+  if (message.kind === "later_set") rare("later").then(later => later.confirm(world, message));
+};

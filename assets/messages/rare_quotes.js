@@ -1,0 +1,117 @@
+// Quotes the messages that links in the log lead to. All readers share a message's HTML, so each
+// page requests the quotes itself, and the server returns only what this reader may read.
+import style from "style-quotes";
+import { addStyle } from "../base/add_style.js";
+import { Ask } from "../dialogs/ask.js";
+import { Recent } from "../base/recent.js";
+import { tr } from "../base/words.js";
+
+addStyle(style);
+
+/**
+ * @typedef {object} Quote
+ * @property {number} number
+ * @property {string} paths   of its room under each of its names, with blanks between them
+ * @property {string} title   of its room, for this reader
+ * @property {string} sender
+ * @property {string} text
+ * @property {string} [files]  names the files that the message has beside its text
+ */
+
+export class Quotes {
+  static BATCH = 20; // the server's limit
+  static PER_MESSAGE = 3;
+  static RECHECK_MS = 60_000; // the server reports no edits, and removals only in the open room
+
+  /**
+   * @param {object} world
+   * @param {() => HTMLAnchorElement[]} world.links  those to messages of this chat
+   * @param {(numbers: number[]) => Promise<Quote[] | undefined>} world.request  undefined = failed
+   * @param {() => void} world.redraw  calls `show`, and keeps the reader's place in the log
+   */
+  constructor(world) {
+    this.world = world;
+    /** @type {Map<number, Quote>} */
+    this.known = new Map();
+    /** @type {Set<number>} numbers that were requested since the last recheck */
+    this.asked = new Set();
+    /** @type {Set<number>} a reply that was under way may still have their text */
+    this.removed = new Recent();
+    this.isAsking = false;
+    setInterval(() => this.recheck(), Quotes.RECHECK_MS);
+  }
+
+  /** Call this after each change of the page. */
+  show() {
+    /** @type {Map<Element, Map<number, HTMLAnchorElement>>} */
+    const bodies = new Map();
+    for (const link of this.world.links()) {
+      const body = /** @type {Element} */ (link.closest(".body"));
+      const links = bodies.get(body) ?? new Map();
+      if (links.size < Quotes.PER_MESSAGE) links.set(Number(link.pathname.split("/").pop()), link);
+      bodies.set(body, links);
+    }
+    for (const [body, links] of bodies) this.fill(body, links);
+    const numbers = new Set([...bodies.values()].flatMap(links => [...links.keys()]));
+    for (const kept of [this.known, this.asked]) {
+      for (const number of kept.keys()) if (!numbers.has(number)) kept.delete(number);
+    }
+    this.request([...numbers].filter(number => !this.asked.has(number)).slice(-Quotes.BATCH));
+  }
+
+  /** @param {Element} body @param {Map<number, HTMLAnchorElement>} links */
+  fill(body, links) {
+    const box = Object.assign(document.createElement("div"), { className: "linked" });
+    box.setAttribute("aria-live", "off");
+    for (const [number, { pathname }] of links) {
+      const quote = this.known.get(number), room = `/${pathname.split("/")[1]}`;
+      if (!quote?.paths.toLowerCase().split(" ").includes(room.toLowerCase())) continue;
+      // Tab skips it, because the link in the text leads to the same place.
+      const link = Object.assign(Ask.add(box, "a", ""), { href: pathname, tabIndex: -1 });
+      const head = Ask.add(link, "small", "");
+      for (const part of tr("%1$s in %2$s", "{by}", "{room}").split(/(\{\w+\})/)) {
+        if (part === "{by}") Ask.add(head, "bdi", quote.sender, "by");
+        else if (part === "{room}") Ask.add(head, "bdi", quote.title);
+        else if (part) head.append(part);
+      }
+      Ask.add(link, "span", quote.text).dir = "auto";
+      if (quote.files) {
+        const files = Ask.add(link, "small", "");
+        Ask.add(files, "i", "", "icon i-paperclip");
+        files.append(" ");
+        Ask.add(files, "bdi", quote.files);
+      }
+    }
+    const old = body.querySelector(".linked");
+    if (old?.isEqualNode(box)) return;
+    old?.remove();
+    const below = body.querySelector(":scope > :is(.reactions, .thread:not(.above))");
+    if (box.firstChild) body.insertBefore(box, below);
+  }
+
+  /** @param {number[]} numbers */
+  async request(numbers) {
+    if (this.isAsking || !numbers.length) return;
+    for (const number of numbers) this.asked.add(number);
+    this.isAsking = true;
+    const quotes = await this.world.request(numbers);
+    this.isAsking = false;
+    if (quotes) for (const number of numbers) this.known.delete(number);
+    for (const quote of quotes ?? []) {
+      if (!this.removed.has(quote.number)) this.known.set(quote.number, quote);
+    }
+    this.world.redraw();
+  }
+
+  /** Requests all quotes again. */
+  recheck() {
+    this.asked.clear();
+    this.show();
+  }
+
+  /** Drops the quote of a removed message. @param {number} number */
+  forget(number) {
+    this.removed.add(number);
+    if (this.known.delete(number)) this.world.redraw();
+  }
+}

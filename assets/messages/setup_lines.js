@@ -1,0 +1,90 @@
+// All readers get the same HTML of a message. What needs a script, or differs between readers, is
+// added here.
+import { hooks, outbox, run, say } from "../connection/app.js";
+import { nodes } from "../connection/connection.js";
+import { Lines } from "../reading/lines.js";
+import { rare } from "../connection/rare.js";
+import "../notifications/setup_announce.js";
+import { links } from "../connection/setup_links.js";
+import { actions, boxes, messageBar, replyBox, uploads } from "./setup_messages.js";
+import { showTimes } from "../base/times.js";
+
+const showMessages = () => {
+  for (const one of boxes) one.settle();
+  Lines.tint();
+  actions.addButtons();
+  outbox.arrived(id => Number(Lines.sent(id)?.id.slice(2)));
+};
+hooks.start.push(showMessages, () => uploads.look());
+/** A count or a typing mark changes neither lines nor boxes. @param {ParentNode} root */
+const mayHaveLines = root => !(root instanceof Element && root.matches("#count-rules, #hint"));
+hooks.afterPatch.push(root => mayHaveLines(root) && showMessages());
+hooks.afterFrame.push(() => messageBar.place());
+hooks.beforeUpdate.push((from, to) => {
+  // A message that has the focus keeps it, and with it the place of somebody without a mouse.
+  if (from === document.activeElement && from.matches(Lines.ALL)) to.setAttribute("tabindex", "-1");
+  if (from === replyBox.inRoom) /** @type {HTMLInputElement} */ (to).checked = replyBox.inRoom.checked;
+});
+
+// A line that is updated must not change its time and back, which a screen reader would announce.
+hooks.beforeUpdate.push((from, to) => { if (from.matches(Lines.ALL)) showTimes(to); });
+
+// ---- links to messages ----
+
+const MESSAGE = /^\/[^/]+(\/thread)?\/\d{1,15}$/;
+/** @param {ParentNode} [root] */
+const messageLinks = (root = document) => /** @type {HTMLAnchorElement[]} */ (
+  [...root.querySelectorAll(`${Lines.LISTS} .body a[rel~=ugc]`)])
+  .filter(link => MESSAGE.test(link.pathname) && (links.nodeOf(link) || nodes.includes(link.origin)));
+
+/** @param {number[]} numbers @returns {Promise<any>} */
+const requestQuotes = numbers => new Promise(resolve => {
+  if (!outbox.ask) return resolve(undefined);
+  say.push("quotes", { numbers }).receive("ok", ({ quotes }) => resolve(quotes))
+    .receive("error", () => resolve(undefined)).receive("timeout", () => resolve(undefined));
+});
+function redraw() {
+  run(hooks.beforePatch);
+  for (const hook of hooks.afterPatch) hook(document);
+  run(hooks.afterFrame);
+}
+
+/** @type {import("./rare_quotes.js").Quotes | undefined} */
+let quotes;
+/** @type {Promise<void> | undefined} */
+let loading;
+/** @param {ParentNode[]} changed */
+function showQuotes(changed) {
+  if (loading || !changed.some(one => messageLinks(one).length)) return quotes?.show();
+  loading = rare("quotes").then((/** @type {typeof import("./rare_quotes.js")} */ { Quotes }) => {
+    quotes = new Quotes({ links: messageLinks, request: requestQuotes, redraw });
+    quotes.show();
+  });
+}
+hooks.joined.push(() => quotes?.recheck());
+say.on("removed", ({ number }) => quotes?.forget(number));
+
+// ---- lines that have changed ----
+
+/** @type {WeakSet<Element>} lines that the client has not touched since they were last visited */
+const visited = new WeakSet();
+hooks.beforeUpdate.push(from => visited.delete(from));
+
+/** The new and changed lines if only the list was patched, else all that was patched.
+ * @param {ParentNode} root */
+function changedIn(root) {
+  if (root !== document.getElementById("messages")) return [root];
+  const lines = [];
+  for (let line = root.firstElementChild; line; line = line.nextElementSibling) {
+    if (!visited.has(line)) lines.push(line);
+  }
+  for (const line of lines) visited.add(line);
+  return lines;
+}
+
+// First, so that the log keeps the reader's place with the quotes in it.
+hooks.afterPatch.unshift(root => {
+  const changed = changedIn(root);
+  if (mayHaveLines(root)) showQuotes(changed);
+  for (const one of changed) showTimes(one);
+});

@@ -1,0 +1,78 @@
+// Writing messages, and the actions on them.
+import { Actions } from "./actions.js";
+import { fileUrls, outbox, person, say, store } from "../connection/app.js";
+import { Box } from "../box/box.js";
+import { Chosen } from "../files/chosen.js";
+import { features } from "../box/commands.js";
+import { moves } from "../connection/connection.js";
+import { LineKeys } from "./line_keys.js";
+import { MessageBar } from "./message_bar.js";
+import { Paste } from "../box/paste.js";
+import { roomPath } from "../base/paths.js";
+import { whenLoaded } from "../connection/rare.js";
+import { Reactions } from "./reactions.js";
+import { links } from "../connection/setup_links.js";
+import { markUnread } from "../reading/setup_reading.js";
+import { Uploads } from "../files/uploads.js";
+import { tr } from "../base/words.js";
+
+export const uploads = new Uploads(outbox, person, {
+  base: () => fileUrls.base(),
+  moves,
+  isOnline: () => outbox.ask,
+  ask: file => new Promise(resolve => {
+    if (!outbox.ask) return resolve({ wait: 250 });
+    say.push("upload", file).receive("ok", resolve).receive("error", () => resolve({})).receive("timeout", () => resolve({}));
+  }),
+});
+/** @param {string} sentence */
+const tell = sentence => { actions.tell(sentence); };
+const boxWorld = { store, person, outbox, uploads, tell, paste: new Paste(tell),
+  onTyping: () => { if (outbox.ask) say.push("typing", {}); } };
+export const box = new Box("room", boxWorld), replyBox = new Box("thread", boxWorld), boxes = [box, replyBox];
+
+/** Resolves to the server's reply about a message, or to {} without one.
+ * @param {string} event @param {number} number @returns {Promise<any>} */
+const askAbout = (event, number) => new Promise(resolve => {
+  if (!outbox.ask) return resolve({});
+  say.push(event, { room: roomPath(), number }).receive("ok", resolve).receive("timeout", () => resolve({}));
+});
+const reactions = new Reactions(async number => (await askAbout("reactors", number)).reactions ?? []);
+export const actions = new Actions({ boxes, reactions, markUnread, open: path => links.open(path),
+  source: async number => (await askAbout("source", number)).text });
+export const messageBar = new MessageBar(actions);
+new LineKeys(actions, messageBar);
+Chosen.listen(boxes);
+uploads.onProgress = () => { for (const one of boxes) one.unsent.show(); };
+uploads.onRefused = (id, sentence) => {
+  if (!boxes.some(one => one.unsent.messages.some(message => message.id === id)))
+    // Translators: %s is a sentence with the reason.
+    tell(tr("A message was not sent. %s", sentence));
+};
+outbox.onChange = () => {
+  uploads.look();
+  uploads.onProgress();
+};
+outbox.onSent = ({ id }, number) => {
+  box.sent(id, number);
+  for (const one of boxes) one.showAbout();
+};
+
+/** Returns false if this chat has no calls. @param {{box: Box}} typed */
+function startCall(typed) {
+  const pattern = document.getElementById("room-head")?.dataset.call;
+  const { place } = typed.box; // another room may be open when the script is here
+  return !!pattern && whenLoaded("call", (/** @type {typeof import("../box/rare_call.js")} */ { call }) =>
+    place === typed.box.place && call(pattern, typed));
+}
+features["/call"] = features["/huddle"] = startCall;
+addEventListener("click", ({ target }) => { if (target instanceof Element && target.closest(".call")) startCall({ box }); });
+
+// A visitor's name is in each page's token, and tabs send each other's unsent messages. So a tab
+// with an earlier name loads the new one.
+const visitor = document.querySelector(".foot .me[href='/'] .name")?.textContent;
+if (visitor) {
+  const tabs = new BroadcastChannel(`${person} name`);
+  tabs.onmessage = ({ data }) => { if (data !== visitor) location.reload(); };
+  tabs.postMessage(visitor);
+}

@@ -1,0 +1,130 @@
+// Scrolling, and what the reader has seen.
+import { device, hooks, live, outbox, push, run, say } from "../connection/app.js";
+import { Attention } from "./attention.js";
+import { Days } from "./days.js";
+import { Log } from "./log.js";
+import { Missed } from "./missed.js";
+import { nextFrame } from "../base/next_frame.js";
+import { hasPendingLink } from "../connection/overrides.js";
+import { Panel } from "./panel.js";
+import { Places } from "./places.js";
+import { Reading } from "./reading.js";
+import { Scrolls } from "./scrolls.js";
+import { links } from "../connection/setup_links.js";
+
+/** After Back, the address is already the next page's while the last one is still shown. */
+export const isLeaving = () => hasPendingLink(live) || !!links.wish;
+export const isLive = () => !!document.querySelector("#lt.phx-connected") && !isLeaving();
+
+/** @type {Log} */
+export const log = new Log({
+  isLive,
+  request: (event, id, done) => push(event, { id }, done),
+  onRoom: () => {
+    places.enter();
+    reading.enter();
+  },
+  onSkip: () => places.skip(),
+  onIdle: showLog,
+});
+/** @type {Missed} */
+export const missed = new Missed(() => places.toUnread());
+const places = new Places({ log, missed, isLive, isLeaving });
+const attention = new Attention(() => {
+  showLog();
+  panel.look();
+});
+export const reading = new Reading({
+  log,
+  attention,
+  isLive,
+  isBusy: () => places.isBusy,
+  look: state => {
+    if (outbox.ask) say.push("look", state);
+    closeRead("m", state.number);
+  },
+  read: id => {
+    push("read", { id }, () => {});
+    closeRead("m", Number(id.slice(2)));
+  },
+});
+const scrolls = new Scrolls(isLeaving);
+const days = new Days();
+links.lead = path => places.lead(path);
+
+/** Closes the notifications of loaded messages up to this one.
+ * @param {"m" | "t"} prefix  of their ids: in the room, or in the thread @param {number} last */
+function closeRead(prefix, last) {
+  if (last) device.close(number => number <= last && !!document.getElementById(`${prefix}-${number}`));
+}
+
+/** @param {string} id */
+export function markUnread(id) {
+  if (id.startsWith("t-")) {
+    panel.keepsUnread = true;
+    push("thread_unread", { number: id.slice(2) }, () => {});
+  } else {
+    reading.keepUnread();
+    push("mark_unread", { id }, () => {});
+  }
+}
+
+function showLog() {
+  scrolls.show();
+  places.show();
+  if (!isLeaving() && !places.isBusy) run(hooks.placed);
+  days.fit();
+  missed.show(places.isBusy);
+  reading.look();
+  if (!places.isBusy || !log.list?.firstElementChild) log.more();
+}
+
+/** Waits for the end of a patch, because one within a room may change nothing on the page. */
+function showLogSoon() { nextFrame(isLeaving() ? showLogSoon : showLog); }
+
+document.addEventListener("scroll", ({ target }) => {
+  if (target !== log.log) return;
+  log.scrolled(true);
+  places.scrolled();
+  showLog();
+}, { capture: true, passive: true });
+document.addEventListener("visibilitychange", showLog);
+for (const type of ["focus", "blur", "resize"]) addEventListener(type, showLog);
+for (const type of ["phx:page-loading-stop", "popstate"]) {
+  addEventListener(type, () => nextFrame(showLogSoon));
+}
+
+// The server forgets a page's activity when it opens another page. Rooms report it in `enter`.
+addEventListener("phx:page-loading-stop", () => log.log || reading.begin());
+
+hooks.start.push(showLog);
+hooks.joined.push(() => {
+  reading.begin();
+  reading.look();
+});
+hooks.params.push(() => ({
+  read: reading.number,
+  line: missed.line,
+  seen: Number(log.list?.lastElementChild?.id.slice(2)) || 0,
+}));
+hooks.beforePatch.push(() => log.hold());
+hooks.afterPatch.push(() => log.restore());
+hooks.afterFrame.push(() => {
+  if (!places.isBusy || !log.isShown) log.cut();
+  days.show();
+  showLog();
+});
+
+/** @type {Panel} */
+const panel = new Panel(attention, number => {
+  push("thread_seen", { number: String(number), keeps_unread: String(panel.keepsUnread) }, () => {});
+  if (!panel.keepsUnread) closeRead("t", number);
+});
+hooks.start.push(() => panel.show());
+hooks.joined.push(() => {
+  panel.begin();
+  panel.look();
+});
+hooks.beforePatch.push(() => panel.hold());
+hooks.afterPatch.push(() => panel.show());
+hooks.afterFrame.push(() => panel.look());

@@ -1,0 +1,129 @@
+// Going to another page: the copy that covers the room, and keys that are typed meanwhile.
+import { hooks, live, outbox, say } from "../connection/app.js";
+import { Early } from "./early.js";
+import { Kept } from "./kept.js";
+import { links, remember } from "../connection/setup_links.js";
+import { box, boxes } from "../messages/setup_messages.js";
+import { isLeaving, isLive, log, missed, reading } from "../reading/setup_reading.js";
+import { Unsent } from "../box/unsent.js";
+import { tr } from "../base/words.js";
+/** @import { Place } from "../reading/places.js" */
+
+const kept = new Kept({
+  log,
+  unread: () => Math.max(missed.line || Infinity, reading.keepsUnread ? 0 : reading.toldLowest + 1),
+  request: take => { if (outbox.ask) say.push("keep", {}, Kept.WAIT_MS).receive("ok", ({ id }) => id && take(id)); },
+  goHome: () => links.open("/"),
+});
+
+/** Call this before the client requests a page. @param {string} href @param {Place} [place] */
+function navigate(href, place) {
+  const { pathname } = new URL(href, location.href), isOther = `/${pathname.split("/")[1]}` !== log.room;
+  const wasCovered = kept.cover.isConnected;
+  early.turnTo(pathname);
+  kept.hide();
+  // Stale lines may have been removed while the page had no connection.
+  if (isOther && isLive() && !log.stale.size) kept.leave();
+  if (isOther) kept.show(pathname, place);
+  showEarly(wasCovered);
+}
+
+/** Blocks the boxes while the cover shows another room. On a phone no keys wait for that room. */
+function blockBoxes() {
+  kept.block(kept.cover.isConnected && (early.isWaiting || kept.room !== log.room));
+}
+
+/** While keys wait for another page, the cover hides the room that is being left, and shows them.
+ * @param {boolean} [isUrgent]  show the cover without its delay */
+function showEarly(isUrgent) {
+  const { room, path, isThread, isEmpty, typed } = early;
+  document.body.classList.toggle("opening", !!path);
+  // On a phone no keys wait, so the cover has only the room's name.
+  const isNamed = early.isWaiting || (room && room !== log.room && !kept.room);
+  if (!isNamed) return kept.room ? blockBoxes() : kept.hide();
+  if (kept.room && kept.room !== room) kept.hide(); // the finder has chosen another room
+  const isStaying = path && room === (log.room ?? "");
+  if (isStaying && (isEmpty || !room)) return;
+  const name = document.getElementById(room)?.querySelector(".name")?.textContent || early.name ||
+    (/^\/[^~]/.test(room) ? decodeURI(room.slice(1)) : tr("Opening…"));
+  kept.showEmpty(isThread ? tr("Thread in %s", name) : name, early.isWaiting && (!!room || !path));
+  document.getElementById(room)?.classList.add("next");
+  if (isUrgent || !isEmpty) kept.cover.classList.remove("late");
+  const draft = isThread ? { text: "", files: [] } : box.draftIn(room);
+  typed[0] = { text: draft.text + typed[0].text, files: [...draft.files, ...typed[0].files] };
+  const unsent = outbox.messages.filter(one => one.room === room && !one.thread && !isThread && Unsent.isNew(one));
+  kept.write([...unsent.map(({ text, parts }) => ({ text, files: parts?.filter(part => !part.isPreview) ?? [] })), ...typed]);
+  const last = kept.root.querySelector("#messages > li:last-child");
+  const first = kept.root.querySelector("#outgoing > li");
+  if (first && last && !Unsent.goesOn(last)) Unsent.addHead(first);
+}
+
+/** @param {number} [id]  only this copy */
+function dropCopies(id) {
+  const wasCopy = !!kept.room;
+  kept.forget(id);
+  showEarly(wasCopy);
+}
+
+addEventListener("phx:page-loading-start", event => {
+  const { kind, to } = /** @type {CustomEvent} */ (event).detail;
+  if (kind === "patch") navigate(to);
+  else if (live.isConnected()) dropCopies();
+});
+
+// Without a connection, another room covers the page as on a slow link. Otherwise the page stays.
+let wasJoined = false;
+hooks.joined.push(() => { wasJoined = true; });
+links.onWish = () => {
+  const { wish } = links, path = wish?.path ?? "", [, name] = path.split(/[/?#]/);
+  early.loading = null;
+  early.turnTo(path.split(/[?#]/)[0]);
+  if (early.room && `/${name}` !== log.room) {
+    navigate(path);
+    early.hold();
+    remember();
+  } else {
+    early.drop();
+    kept.hide();
+  }
+  // A page that has never had a connection may be behind a proxy that refuses WebSockets.
+  if (path && !wasJoined) fetch("/assets/robots.txt", { cache: "no-store" }).then(({ ok }) => {
+    if (ok && links.wish === wish) location.assign(path);
+  }, () => {});
+};
+// The user has stayed, and writes. The page must not change in the middle of that.
+addEventListener("input", ({ target }) => {
+  if (links.wish && boxes.some(({ area }) => area === target)) links.open(location.pathname);
+});
+// The client reports no loading for Back and Forward.
+addEventListener("phx:navigate", event => {
+  const { pop, href } = /** @type {CustomEvent} */ (event).detail;
+  if (!pop) return;
+  navigate(href, history.state?.place);
+  early.holdUnreported();
+});
+hooks.pageHide.push(() => {
+  early.turnTo("");
+  early.drop();
+  dropCopies();
+});
+// A copy may still cover a room that has opened. It must not hide what the reader writes there.
+for (const type of ["input", "paste", "drop"]) addEventListener(type, () => { if (!early.isWaiting && !isLeaving()) kept.hide(); });
+// Copies stay readable without a connection, as the open room does. A new connection would not
+// report removals in them.
+say.onError(() => { if (live.isConnected()) dropCopies(); });
+live.socket.onOpen(() => dropCopies());
+say.on("forget", ({ id }) => dropCopies(id));
+hooks.beforePatch.push(() => kept.save());
+hooks.afterPatch.push(() => {
+  blockBoxes();
+  if (early.path && isLeaving()) showEarly(); // a join has shown the room that is being left
+});
+hooks.placed.push(() => {
+  if (early.isWaiting) return;
+  kept.copies.delete(log.room);
+  kept.hide();
+});
+
+// Its listeners must run after those above, which tell it the page that is loading.
+export const early = new Early({ isLeaving, boxes, onChange: () => showEarly() });
