@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import css from '@eslint/css';
 import js from '@eslint/js';
 import globals from 'globals';
+import assetOrder from './scripts/asset-order.mjs';
 import browsers from './scripts/browser-rules.mjs';
 import texts from './scripts/text-rules.mjs';
 
@@ -49,6 +50,7 @@ export default [
     languageOptions: { ecmaVersion: 2022 },
     rules: { 'browsers/scripts': 'error', 'texts/extracted': 'error', 'texts/marked': 'error' },
   },
+  ...assetOrder,
   {
     // The styles of rarely used views are in their templates. Blank lines keep the line numbers.
     files: ['src/pages/*.heex'],

@@ -2,7 +2,6 @@
 // browser that is too old. webkit.mjs has what only Safari's engine can show.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import fs from 'node:fs';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ESLint } from 'eslint';
@@ -247,10 +246,10 @@ test('a browser that is too old shows a warning, and its form sends', async () =
 test('the lint rejects what iOS 16.4 lacks, unless the code checks for it', async () => {
   const lint = new ESLint({ cwd: root });
   for (const [filePath, bad, good] of [
-    ['assets/a.js', ['document.body.checkVisibility();', 'Promise.withResolvers();', 'AbortSignal.any([]);', 'new CloseWatcher();',
+    ['assets/base/a.js', ['document.body.checkVisibility();', 'Promise.withResolvers();', 'AbortSignal.any([]);', 'new CloseWatcher();',
       'addEventListener("scrollend", alert);', 'document.querySelector("a:popover-open");'],
     ['document.body.checkVisibility?.();', 'Promise.any([]);']],
-    ['assets/a.css', ['a { color: light-dark(red, blue) }', 'a { --a: light-dark(red, blue) }', 'a { & b { top: 0 } }',
+    ['assets/base/a.css', ['a { color: light-dark(red, blue) }', 'a { --a: light-dark(red, blue) }', 'a { & b { top: 0 } }',
       'a { position-area: top }', 'a:popover-open { top: 0 }',
       '@scope (a) { b { top: 0 } }', 'a { user-select: none }'],
     ['@supports (position-area: top) { a { position-area: top } }', 'a:is(:popover-open, .popover-open) { top: 0 }',

@@ -19,7 +19,7 @@ test('the lint rejects texts that translators would not get', async () => {
     ['a.js', 'alert("Tea is ready");', 'texts/marked'],
     ['a.css', 'a::after { content: "Tea" }', 'texts/content'],
   ]) {
-    const [{ messages }] = await lint.lintText(code, { filePath: `assets/${name}` });
+    const [{ messages }] = await lint.lintText(code, { filePath: `assets/base/${name}` });
     assert.deepEqual(
       messages.map(one => one.ruleId),
       rules,

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
+import { ESLint } from 'eslint';
 import { top } from '../../lib/cluster.mjs';
 
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-repository-'));
@@ -45,6 +46,28 @@ for (const [kind, prepare] of Object.entries(kinds)) {
     assert.equal(sh(copy, `LIVETEA_RELEASE=1 node -e "${ask}"`), 'null\n');
   });
 }
+
+test('the lint rejects imports against the order of the folders in assets', async () => {
+  const lint = new ESLint({ cwd: top });
+  for (const [file, source, ...rules] of [
+    ['box/a.js', './box.js'],
+    ['box/a.js', '../base/words.js'],
+    ['box/a.js', 'style-a'],
+    ['start.js', './box/box.js'],
+    ['base/a.js', '../box/box.js', 'no-restricted-imports'],
+    ['box/a.js', '../rooms/finder.js', 'no-restricted-imports'],
+    ['box/a.js', '../base/../rooms/finder.js', 'no-restricted-imports'],
+    ['box/a.js', '../start.js', 'no-restricted-imports'],
+    ['a.js', './box/box.js', 'no-restricted-syntax'],
+    ['unlisted/a.js', '../box/box.js', 'no-restricted-syntax'],
+    ['box/deeper/a.js', '../box.js', 'no-restricted-syntax'],
+  ]) {
+    const filePath = `assets/${file}`;
+    const [{ messages }] = await lint.lintText(`import "${source}";`, { filePath });
+    const found = messages.map(one => one.ruleId);
+    assert.deepEqual(found, rules, `${file} imports ${source}`);
+  }
+});
 
 test('the build rejects a libraft that is newer than the tested one', () => {
   fs.writeFileSync(path.join(dir, 'raft.pc'), 'Name: raft\nDescription: new\nVersion: 0.99.0\n');
