@@ -84,6 +84,8 @@ set(STYLES
     reading/log.css
     rooms/menus.css
     messages/messages.css
+    dialogs/ask.css
+    box/box.css
     notifications/notifications.css
     old_browsers/old_browsers.css
     messages/paste.css
