@@ -10,19 +10,8 @@
  * raft does all its I/O through a table of functions, struct raft_io. guard_install replaces the
  * functions in that table. Each replacement does its checks, then calls the original.
  *
- * The guard also changes raft's own data, so read it again before you upgrade libraft:
- *
- *   - capacity_threshold, heartbeat_timeout, legacy.snapshot_threshold and this node's role in the
- *     list of members, each for one call of raft;
- *   - election_timeout, if an election needs many rounds;
- *   - a follower's current_leader and randomized_election_timeout, if the leader is dead;
- *   - a leader's `transferring`, so that it repeats TimeoutNow;
- *   - current_term and voted_for, when the only voter becomes leader without an election;
- *   - voted_for, if this node may have forgotten its vote;
- *   - messages from other nodes, before raft sees them.
- *
- * node_change.c changes one more thing: it makes raft forget a change of the members that it
- * rejected. And swap.c changes a member's id, and what the leader knows of that member.
+ * The guard also uses libraft's internals. Decision 0002 in docs/decisions has the list of all such
+ * uses. Add any new one there.
  *
  * In the guard, a message is always one of raft's. A gap means that the event store lacks events
  * which the log no longer has, so another node has to send them.
