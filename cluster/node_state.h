@@ -19,6 +19,9 @@
  * The data directory (data_dir.h) decides how a node starts. FORMED runs at once. FORMING forms a
  * cluster, and so do EMPTY and ALONE. JOINING joins one, and so does EMPTY with cluster.join.
  * REMOVED does not start.
+ *
+ * The phase alone does not decide whether a node votes or serves: it may also be in doubt, healing
+ * or superseded. "A node's conditions" in docs/architecture.md has the table of them all.
  */
 #pragma once
 #include <raft.h>
