@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "base/platform.h"
 #include "cluster/node_state.h"
 
 enum { ROUND_PAUSE_MS = 250, PLACEHOLDER_AFTER_MS = 10 * 1000 };
@@ -16,7 +17,8 @@ static void report(struct node *node)
                      "Message %" PRIu64 " is unreadable (damaged events: %zu). If no backup has "
                      "it, run `livetea remove '%s' %" PRIu64 "`. Otherwise stop the node, and run: "
                      "livetea verify --backup FILE --data-dir %s",
-                     first.number, count, first.room, first.number, node->options.dir->path);
+                     first.number, count, first.room, first.number,
+                     platform_quote(node->options.dir->path).text);
     } else if (count > 0) {
         node_healing(
             node, HEALING_EVENT, HEALING_REPAIRS, "Event %" PRIu64 " is damaged.%s", first.number,
@@ -125,7 +127,7 @@ void node_mended(struct node *node, int status)
                    "Take it from a backup: livetea verify --backup FILE --data-dir %s",
                    mender->mending.flaw.number, node->options.dir->path,
                    node->heartbeats.count == 0 ? "" : ", and no other node has a copy",
-                   node->options.dir->path);
+                   platform_quote(node->options.dir->path).text);
     }
     turn_to_next_flaw(node);
 }

@@ -7,6 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/ascii.h"
+#include "base/buf.h"
+
 static bool has_systemd(void)
 {
     return access("/run/systemd/system", F_OK) == 0;
@@ -15,6 +18,17 @@ static bool has_systemd(void)
 bool platform_has_service(void)
 {
     return has_systemd() && access("/var/lib/livetea", F_OK) == 0;
+}
+
+struct shell_word platform_quote(const char *path)
+{
+    struct shell_word word;
+    LOCAL_BUF(escaped, sizeof word.text - sizeof "''");
+    const char *quote = ascii_is_word(slice_from(path), "/._-") ? "" : "'";
+    for (; *path != '\0'; path++)
+        buf_add(&escaped, *path == '\'' ? slice_of("'\\''") : slice_make(path, 1));
+    snprintf(word.text, sizeof word.text, "%s%.*s%s", quote, (int)escaped.len, escaped.at, quote);
+    return word;
 }
 
 /* Is it on a container's volume? Elsewhere, `chown -R` could hit /var/lib or a home directory. */
@@ -37,7 +51,7 @@ const char *platform_explain(struct errmsg *out, const char *path)
     struct errmsg advice = {"Choose a path that this user may access"};
     if (is_on_volume(&about)) {
         errmsg_set(&advice, "If it is meant only for this user, run as root: chown -R %u:%u %s",
-                   geteuid(), getegid(), at);
+                   geteuid(), getegid(), platform_quote(at).text);
     }
     errmsg_set(out, "%s. %s belongs to user %u, and this is user %u. %s", strerror(error), at,
                about.st_uid, geteuid(), advice.text);

@@ -9,6 +9,14 @@
 /* Has systemd run a node on this machine? Only then may advice name systemctl or journalctl. */
 bool platform_has_service(void);
 
+struct shell_word {
+    char text[ERRMSG_MAX];
+};
+
+/* Returns the path as one word of a shell command, in quotes if it needs them. Use it as an
+ * argument: printf("ls %s", platform_quote(path).text). */
+struct shell_word platform_quote(const char *path);
+
 /* Like strerror(errno) after `path` could not be used. Adds advice if the cause is the owner of
  * the path or of a parent, or a read-only file system. Returns out->text. */
 const char *platform_explain(struct errmsg *out, const char *path);

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/platform.h"
 #include "base/reserve.h"
 #include "node/loop.h"
 #include "node/worker/web_thread.h"
@@ -94,8 +95,9 @@ int files_thread_check_dir(const struct config *config, bool is_restored, struct
     bool exists = access(dir, F_OK) == 0;
     errmsg_set(&advice,
                "files.dir is empty, but the data directory has uploads. With the node stopped, "
-               "run: mv %s'%s'%s '%s'",
-               exists ? "" : "-T ", inside, exists ? "/*" : "", dir);
+               "run: mv %s%s%s %s",
+               exists ? "" : "-T ", platform_quote(inside).text, exists ? "/*" : "",
+               platform_quote(dir).text);
     if (is_restored) return errmsg_fail(errmsg, ERR_DATA, "%s", advice.text);
     log_warn("uploads are in the wrong folder", "reason=\"%s\"", advice.text);
     return 0;

@@ -162,7 +162,8 @@ static void tell_command(FILE *out, const char *data_dir, const char *node)
         fprintf(out, "setpriv --reuid %u --regid %u --clear-groups ", (unsigned)dir.st_uid,
                 (unsigned)dir.st_gid);
     }
-    fprintf(out, "livetea serve --node-name %s --node-data-dir %s\n", node, data_dir);
+    fprintf(out, "livetea serve --node-name %s --node-data-dir %s\n", node,
+            platform_quote(data_dir).text);
 }
 
 void data_tell_access(const struct cli *cli, bool has_accounts)

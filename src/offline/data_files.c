@@ -448,5 +448,5 @@ void data_files_tell(const struct data_files *files)
     fprintf(files->cli->out,
             "Files that are lost: %" PRIu64 ". Their messages stay. If you find a backup with "
             "them: livetea verify --data-dir %s --files DIR\n",
-            files->lacking, files->data_dir);
+            files->lacking, platform_quote(files->data_dir).text);
 }

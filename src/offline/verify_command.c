@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/buf.h"
+#include "base/platform.h"
 #include "base/reserve.h"
 #include "cli/file_words.h"
 #include "cluster/raft/log_check.h"
@@ -439,14 +440,14 @@ static void tell_what_to_do(struct verify *verify)
                 "can go on without it if it is a message. To take it from a backup: livetea "
                 "verify --data-dir %s --backup FILE\n",
                 verify->flaw.number, is_single ? "" : "fetches it from another node, and ",
-                verify->dir.path);
+                platform_quote(verify->dir.path).text);
         return;
     }
     if (only_derived) {
         fprintf(verify->cli->err,
                 "The events are sound. Only tables that follow from them are damaged. Make these "
                 "again: livetea verify --data-dir %s --rebuild\n",
-                verify->dir.path);
+                platform_quote(verify->dir.path).text);
         return;
     }
     if (is_single) {
@@ -463,7 +464,7 @@ static void tell_what_to_do(struct verify *verify)
         fprintf(verify->cli->err,
                 "Its history is complete. To start a new cluster with it: livetea recover "
                 "--data-dir %s\n",
-                verify->dir.path);
+                platform_quote(verify->dir.path).text);
     }
 }
 

@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "base/platform.h"
+
 void single_advice(const struct data_dir *dir, enum remedy remedy, char out[REJOIN_WORDS_MAX])
 {
     static const char *const steps[] = {
@@ -12,5 +14,6 @@ void single_advice(const struct data_dir *dir, enum remedy remedy, char out[REJO
                           "FILE",
         [REMEDY_RESTORE] = "Move the data directory aside, and restore your newest backup: livetea "
                            "restore FILE"};
-    snprintf(out, REJOIN_WORDS_MAX, "%s --data-dir %s", steps[remedy], dir->path);
+    snprintf(out, REJOIN_WORDS_MAX, "%s --data-dir %s", steps[remedy],
+             platform_quote(dir->path).text);
 }

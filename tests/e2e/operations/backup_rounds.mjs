@@ -207,13 +207,13 @@ test('an empty files.dir stops a restored node, and other nodes warn', limit, as
   await server.run(0, nightly);
   await node.stop();
 
-  const missing = server.at('new folder');
+  const missing = server.at("kari's new folder");
   await node.start(['--files-dir', missing]).ready();
   await node.stop();
   assert.match(node.log(), /uploads are in the wrong folder/);
   await followAdvice(missing);
 
-  const mounted = server.at('disk');
+  const mounted = server.at("kari's disk");
   fs.mkdirSync(`${mounted}/lost+found`, { recursive: true });
   fs.rmSync(node.dataDir, { recursive: true });
   await server.run(0, ['restore', server.backups]);
