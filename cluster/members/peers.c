@@ -59,7 +59,7 @@ static int check_new(const struct peer *peers, size_t count, struct errmsg *errm
         bool same_id = peer_id(peers[i].name) == peer_id(added->name);
         bool same_address = strcmp(peers[i].address, added->address) == 0;
         if (!same_name && !same_address && !same_id) continue;
-        return errmsg_fail(errmsg, ERR_CONFIG, "peers: %s occurs twice",
+        return errmsg_fail(errmsg, ERR_CONFIG, "%s occurs twice",
                            same_name || same_id ? added->name : added->address);
     }
     return 0;
@@ -71,10 +71,9 @@ int peers_parse(struct peer *peers, size_t *peers_count, struct slice line, stru
     while (line.len > 0) {
         struct slice one = slice_trim(slice_cut(&line, ','));
         if (one.len == 0 && line.len == 0 && count > 0) break; /* a comma at the end */
-        if (count == PEERS_MAX)
-            return errmsg_fail(errmsg, ERR_CONFIG, "peers: more than %d", PEERS_MAX);
+        if (count == PEERS_MAX) return errmsg_fail(errmsg, ERR_CONFIG, "more than %d", PEERS_MAX);
         if (!peer_parse(&peers[count], one))
-            return errmsg_fail(errmsg, ERR_CONFIG, "peers: \"%.*s\" is not name=host:port",
+            return errmsg_fail(errmsg, ERR_CONFIG, "\"%.*s\" is not name=host:port",
                                (int)slice_first(one, 100).len, one.at == NULL ? "" : one.at);
         int rv = check_new(peers, count, errmsg);
         if (rv != 0) return rv;

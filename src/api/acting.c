@@ -29,9 +29,9 @@ static void name_client(char out[CLIENT_MAX + 1], struct slice agent)
     const char *browser = first_in(agent, browsers, sizeof browsers / sizeof *browsers);
     const char *system = first_in(agent, systems, sizeof systems / sizeof *systems);
     if (browser != NULL && system != NULL)
-        snprintf(out, CLIENT_MAX + 1, "%s on %s", browser, system);
+        snprintf(out, CLIENT_MAX + 1, "%s" CLIENT_ON "%s", browser, system);
     else
-        snprintf(out, CLIENT_MAX + 1, "%s", browser == NULL ? "A program" : browser);
+        snprintf(out, CLIENT_MAX + 1, "%s", browser == NULL ? CLIENT_UNKNOWN : browser);
 }
 
 static bool takes_passwords(const struct request_context *ctx, const struct http_request *request)

@@ -3,6 +3,11 @@
 #include "api/context.h"
 #include "node/worker/tasks.h"
 
+/* Parts of a session's client, such as "Firefox on Linux". Events store it in English, and
+ * list_add_client translates it, so keep these texts. */
+#define CLIENT_ON      " on "
+#define CLIENT_UNKNOWN "A program"
+
 /* Handles a row of ACTION_ROUTE_TABLE: reads the path and the JSON body, and runs the action.
  * Responds with its failure, or calls `reply`. */
 void acting_handle(struct request_context *ctx, const struct http_request *request,

@@ -173,6 +173,9 @@ void chat_place(const struct chat *chat, struct event *event);
  * times, run and digest must be those that chat_apply would have computed. Does not change
  * chat->index. The caller then calls chat_remember. */
 int chat_take(struct chat *chat, const struct event *event, struct errmsg *errmsg);
+/* Returns why chat_take refuses the event, such as CHAT_WRONG_DIGEST, or NULL if it does not. */
+const char *chat_why_not_next(const struct chat *chat, const struct event *event);
+#define CHAT_WRONG_DIGEST "its digest does not follow from the last one"
 
 /* Keeps a reference to the bytes as the room's last message, which lists of rooms show, or applies
  * the event to that message. Only the LIST_ROOMS_MAX rooms with the newest messages have one. */

@@ -170,13 +170,6 @@ static void derive_url(struct load *load)
              strrchr(listen, ':'));
 }
 
-/* Reports an error of peers_parse for the key that it concerns. */
-static void report_peers(struct load *load, const char *key, const struct errmsg *errmsg)
-{
-    bool is_named = strncmp(errmsg->text, "peers: ", 7) == 0;
-    load_report(load, "cluster", key, errmsg->text + (is_named ? 7 : 0));
-}
-
 static void derive_cluster(struct load *load)
 {
     struct config *config = load->config;
@@ -187,7 +180,7 @@ static void derive_cluster(struct load *load)
                              slice_from(config->cluster.peers_line), &errmsg);
         if (rv != 0) {
             config->cluster.peers_count = 0;
-            report_peers(load, "peers", &errmsg);
+            load_report(load, "cluster", "peers", errmsg.text);
             return;
         }
     }
@@ -280,7 +273,7 @@ static void check_cluster(struct load *load)
     size_t members_count;
     struct errmsg errmsg;
     if (peers_parse(members, &members_count, slice_from(config->cluster.join), &errmsg) != 0)
-        report_peers(load, "join", &errmsg);
+        load_report(load, "cluster", "join", errmsg.text);
     /* An only founder waits for nobody, so it would never join. */
     if (config->cluster.join[0] != '\0' && config->cluster.peers_count == 1)
         load_report(load, "cluster", "join",

@@ -64,6 +64,11 @@ static inline enum config_source config_source_of(const struct config *config, c
 void setting_option_name(const struct setting *setting, char out[SETTING_NAME_MAX]);
 void setting_variable_name(const struct setting *setting, char out[SETTING_NAME_MAX]);
 
+/* Comments that setup writes above a setting. They are read again, also from the files of earlier
+ * releases, so keep their texts. */
+#define NOTE_COPIED    "# Copied from the cluster. A shared setting overrides it."
+#define NOTE_ELSEWHERE "# This address is forwarded to this machine, so setup keeps it."
+
 static inline bool setting_is_quote(char c)
 {
     return c == '"' || c == '\'';

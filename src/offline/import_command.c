@@ -132,17 +132,15 @@ static int next_line(struct import *import, struct slice *line)
 static int apply(struct import *import, struct event *event)
 {
     struct chat *chat = fresh_dir_chat(import->dir);
-    struct errmsg why;
     uint64_t expected = chat->number + 1;
     if (event->number != expected)
         return bad(import, "number %" PRIu64 " where %" PRIu64 " belongs: %s", event->number,
                    expected, event->number > expected ? "a gap" : "a repetition");
     chat_place(chat, event);
-    if (chat_take(chat, event, &why) == 0) return 0;
-    /* "event 42 does not continue the history: its time is ..." The line says which one it is. */
-    const char *reason = strstr(why.text, ": ");
-    bool is_digest = strstr(why.text, "digest") != NULL;
-    return bad(import, "%s%s", reason == NULL ? why.text : reason + 2,
+    if (chat_take(chat, event, NULL) == 0) return 0;
+    const char *reason = chat_why_not_next(chat, event);
+    bool is_digest = strcmp(reason, CHAT_WRONG_DIGEST) == 0;
+    return bad(import, "%s%s", reason,
                is_digest ? ". Somebody changed the file, or a newer Live Tea has written it" : "");
 }
 

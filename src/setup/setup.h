@@ -117,9 +117,7 @@ const char *setup_name(const struct setup *setup);
 const char *setup_machine_name(char out[MACHINE_HOST_SIZE], const struct setup *setup);
 /* `name` is "section.key". */
 bool settings_file_want(struct setup *setup, const char *name, const char *value);
-/* Comments for lines that setup writes. src/config/load_file.c knows the first one, too. */
-#define NOTE_COPIED    "# Copied from the cluster. A shared setting overrides it."
-#define NOTE_ELSEWHERE "# This address is forwarded to this machine, so setup keeps it."
+/* `note` is NOTE_COPIED or NOTE_ELSEWHERE (config/settings.h). */
 void settings_file_note(struct setup *setup, const char *name, const char *note);
 /* Writes the file. If it is the operator's, fails unless it has all wanted values. */
 bool settings_file_write(struct setup *setup);

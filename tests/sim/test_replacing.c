@@ -365,6 +365,9 @@ static void a_node_that_has_just_healed_ends_if_it_is_only_removed(void **state)
     nodes_start(place);
     simulation_run(&cluster, (uint64_t)3 * CHANCE_MS);
     assert_true(cluster.computers[place].process.is_running); /* silence does not end it */
+    /* Release 0.5.0 writes and recognises exactly this text in REJOIN. */
+    assert_string_equal(cluster.computers[place].dir.rejoin.reason,
+                        "it was removed just after it had lost its data");
     simulation_isolate(&cluster, place, false);
     assert_int_equal(nodes_exit(place), 0);
     nodes_start(place);

@@ -184,7 +184,8 @@ static void an_import_has_the_digest_of_its_export(void **state)
 
     char *digit = strstr(last, salt) + strlen(salt) - 1;
     *digit = '4';
-    assert_refused(trial, whole, "line 3: its digest does not follow");
+    assert_refused(trial, whole,
+                   "line 3: its digest does not follow from the last one. Somebody changed");
     assert_refused(trial, whole, "or a newer Live Tea has written it");
     *digit = 'x';
     assert_refused(trial, whole, "line 3: \"salt\" is missing or invalid");

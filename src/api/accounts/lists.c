@@ -4,6 +4,7 @@
 
 #include "actions/newcomers.h"
 #include "api/access.h"
+#include "api/acting.h"
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/words.h"
@@ -161,16 +162,17 @@ struct slice list_login(const struct accounts *accounts, const struct sender_id 
 
 void list_add_client(struct buf *out, const char *client, uint8_t language)
 {
-    const char *on = strstr(client, " on ");
+    const char *on = strstr(client, CLIENT_ON);
     if (on != NULL) {
         /* Translators: a session's browser and system, such as "Firefox on Linux". */
         words_text(out, tr(language, "%1$s on %2$s"),
                    WORD_TEXT(slice_make(client, (size_t)(on - client))),
-                   WORD_TEXT(slice_from(on + strlen(" on "))));
+                   WORD_TEXT(slice_from(on + strlen(CLIENT_ON))));
+    } else if (strcmp(client, CLIENT_UNKNOWN) == 0) {
+        /* Translators: in place of the name of an unknown browser. */
+        buf_add(out, slice_from(tr(language, "A program")));
     } else {
-        buf_add(out,
-                /* Translators: in place of the name of an unknown browser. */
-                slice_from(strcmp(client, "A program") == 0 ? tr(language, "A program") : client));
+        buf_add(out, slice_from(client));
     }
 }
 

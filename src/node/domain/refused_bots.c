@@ -15,14 +15,19 @@ void refused_bots_add(struct refused_bots *bots, const struct bot_refused_msg *m
     *chosen = (struct refused_bot){.last = *msg, .until_ms = now_ms + REFUSED_KEPT_MS};
 }
 
+/* Heartbeats carry these sentences, and no separate values. So if you reword one, or the advice
+ * after it, the lines from nodes of other releases stay English. */
+static const char cause_without_room[] =
+    N_("The bot %s was refused, because the name that it uses may mean a private room. Give its "
+       "tool the address in the right room's settings.");
+static const char cause_with_room[] =
+    N_("The bot %1$s was refused, because #%2$s may mean a private room. Give its tool the "
+       "address in the right room's settings.");
+
 /* `room` is empty if the name must not be shown. */
 static void add_cause(struct buf *out, struct slice bot, struct slice room, uint8_t language)
 {
-    const char *cause =
-        room.len == 0 ? N_("The bot %s was refused, because the name that it uses may mean a "
-                           "private room. Give its tool the address in the right room's settings.")
-                      : N_("The bot %1$s was refused, because #%2$s may mean a private room. Give "
-                           "its tool the address in the right room's settings.");
+    const char *cause = room.len == 0 ? cause_without_room : cause_with_room;
     words_text(out, tr(language, cause), WORD_TEXT(bot), WORD_TEXT(room));
 }
 
@@ -63,19 +68,30 @@ void refused_bots_describe(char out[WARNINGS_SIZE], struct refused_bots *bots,
     text_copy(out, WARNINGS_SIZE, buf_slice(&lines));
 }
 
-void refused_bots_translate(struct buf *out, struct slice line, uint8_t language)
+/* Returns false, and appends nothing, unless the line begins with this cause. */
+static bool translate_as(struct buf *out, struct slice line, const char *cause, uint8_t language)
 {
     char advice[WARNINGS_SIZE];
-    LOCAL_BUF(english, 2 * WARNINGS_SIZE);
-    struct slice rest = slice_skip(line, strlen("The bot ")), bot = slice_cut(&rest, ' ');
-    slice_cut(&rest, '#');
-    struct slice room = slice_first(rest, slice_search(rest, slice_of(" may mean a private room")));
-    add_cause(&english, bot, room, LANGUAGE_ENGLISH);
-    if (!slice_starts(line, buf_slice(&english))) {
-        buf_add(out, line);
-        return;
+    struct slice values[] = {slice_of(""), slice_of("")}; /* the bot and the room */
+    struct slice pattern = slice_from(cause), words = slice_cut(&pattern, '%');
+    if (!slice_starts(line, words)) return false;
+    line = slice_skip(line, words.len);
+    for (size_t i = 0; i < sizeof values / sizeof *values && pattern.len > 0; i++) {
+        slice_cut(&pattern, 's'); /* the rest of the placeholder */
+        words = slice_cut(&pattern, '%');
+        values[i] = slice_first(line, slice_search(line, words));
+        if (values[i].len == line.len) return false;
+        line = slice_skip(line, values[i].len + words.len);
     }
-    add_cause(out, bot, room, language);
-    text_copy(advice, sizeof advice, slice_skip(line, english.len + 1));
+    add_cause(out, values[0], values[1], language);
+    text_copy(advice, sizeof advice, slice_trim(line));
     if (advice[0] != '\0') buf_printf(out, " %s", tr(language, advice));
+    return true;
+}
+
+void refused_bots_translate(struct buf *out, struct slice line, uint8_t language)
+{
+    if (!translate_as(out, line, cause_with_room, language) &&
+        !translate_as(out, line, cause_without_room, language))
+        buf_add(out, line);
 }

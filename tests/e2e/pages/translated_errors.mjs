@@ -7,7 +7,7 @@ import { attribute, element, textOf } from '../../lib/html.mjs';
 import { request } from '../../lib/http.mjs';
 import { View } from '../../lib/phoenix.mjs';
 import { addPerson, ask, Guest, must, operate, password, startTeam } from '../../lib/team.mjs';
-import { until } from '../../lib/wait.mjs';
+import { becomes, until } from '../../lib/wait.mjs';
 
 const language = 'en-XA';
 const headers = { 'accept-language': language };
@@ -100,8 +100,19 @@ test('warnings and devices, which nodes keep in English', async () => {
       `${path} shows ${pattern}`,
       async () => assert.match((await kari.open(path)).html, pattern) ?? true,
     );
+  // Nodes of release 0.5.0 send and recognise exactly these sentences.
+  const sends = (name, advice = '') =>
+    becomes(
+      async () => (await operate(cluster, 'GET /status')).members[0].bot_warnings,
+      [
+        `The bot pager was refused, because ${name} may mean a private room. ` +
+          `Give its tool the address in the right room's settings.${advice}`,
+      ],
+    );
+  await sends('the name that it uses', ' A member must add the bot again.');
   await shows('/-/admin', /id="refused-bots"[^>]*>⟦[^⟧]* pager [^⟧]*⟧ ⟦[^⟧]+⟧ </);
   await api('POST /api/rooms', { name: 'pay' });
+  await sends('#pay');
   await shows('/-/admin', /id="refused-bots"[^>]*>⟦[^⟧]* pager [^⟧]* #pay [^⟧]*⟧ </);
 
   await new Guest(node, { headers: { 'user-agent': 'Linux Firefox/140.0' } }).signIn('kari');
