@@ -86,6 +86,11 @@ if(NOT ESBUILD)
     message(FATAL_ERROR "Building Live Tea needs esbuild. ${LIVETEA_SETUP}")
 endif()
 
+find_program(CMARK cmark-gfm)
+if(NOT CMARK)
+    message(FATAL_ERROR "Building Live Tea needs cmark-gfm. ${LIVETEA_SETUP}")
+endif()
+
 find_program(MSGFMT msgfmt)
 find_program(PERL perl)
 if(NOT MSGFMT OR NOT PERL)

@@ -52,9 +52,10 @@ install(FILES ${manual}/livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-comple
 install(FILES ${manual}/_livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES ${manual}/livetea.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
-# Rewrites the two reference pages in docs. tests/e2e/project/manual.mjs fails if they are stale.
+# Rewrites the references and the index in docs. e2e.manual fails if they are stale.
 add_custom_target(reference
-    COMMAND ${CMAKE_SOURCE_DIR}/scripts/reference.mjs $<TARGET_FILE:livetea_manual> VERBATIM)
+    COMMAND ${CMAKE_SOURCE_DIR}/scripts/reference.mjs $<TARGET_FILE:livetea_manual>
+    COMMAND ${CMAKE_SOURCE_DIR}/scripts/manual-index.mjs VERBATIM)
 
 # All pages and pictures, because they link to each other.
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -1897,6 +1897,11 @@ paths:
       summary: The administrator's pages
       responses: *door
     post: {tags: [Account pages], summary: Manage people and bots, responses: *door}
+  /-/help:
+    get: {tags: [Pages], summary: The index of the manual, responses: *door}
+  /-/help/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}, example: using}]
+    get: {tags: [Pages], summary: A page or picture of the manual, responses: *door}
   /-/rooms:
     get: {tags: [Account pages], summary: Browse the rooms, responses: *door}
     post: {tags: [Account pages], summary: Create a room, responses: *door}

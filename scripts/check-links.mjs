@@ -12,13 +12,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import querystring from 'node:querystring';
 import { fileURLToPath } from 'node:url';
+import { anchorOf, blank, headingsOf, proseOf } from './markdown.mjs';
 
 const top = fileURLToPath(new URL('..', import.meta.url));
 
-const FENCE = /^ *(?:(`{3,})[^`\n]*\n[^]*?^ *\1`*|(~{3,}).*\n[^]*?^ *\2~*) *$/gm;
-const COMMENT = /^ *<!--[^]*?-->/gm;
 const CODE_SPAN = /(?<![`\\])(`+)(?!`)(?:[^\n]|\n(?!\n))+?(?<!`)\1(?!`)/g;
-const HEADING = /^ {0,3}#{1,6} +(.*?)(?: +#+)? *$/gm;
 /** The label in [text][label]. */
 const LABEL = /(?<=\])\[[^\]\n]+\]/g;
 /** The target of an inline link, of a link's definition, or of an HTML element. */
@@ -31,29 +29,8 @@ const OTHER_SITE = /^[a-z]+:/;
 /** @param {string} file */
 const read = file => fs.readFileSync(file, 'utf8');
 
-/** @param {string} text is replaced by blanks, so that all positions stay */
-const blank = text => text.replace(/./g, ' ');
-
-/** @param {string} text loses its code blocks and comments */
-const proseOf = text => text.replace(FENCE, blank).replace(COMMENT, blank);
-
-/** @param {string} heading becomes its anchor, as on GitHub */
-const anchorOf = heading =>
-  heading
-    .toLowerCase()
-    .replace(/\]\(.*?\)|[^\p{L}\p{M}\p{N}_ -]/gu, '')
-    .replaceAll(' ', '-');
-
 /** @param {string} page */
-function anchorsOf(page) {
-  const anchors = new Set();
-  for (const [, heading] of proseOf(read(page)).matchAll(HEADING)) {
-    let anchor = anchorOf(heading);
-    for (let n = 1; anchors.has(anchor); n++) anchor = `${anchorOf(heading)}-${n}`;
-    anchors.add(anchor);
-  }
-  return anchors;
-}
+const anchorsOf = page => new Set(headingsOf(read(page)).map(({ anchor }) => anchor));
 
 /**
  * @param {string} file

@@ -319,7 +319,7 @@ export class Box {
       };
       if (open && open({ rest: text.trim().slice(command.length).trim(), box: this, done }) !== false) return;
       const answer = await Ask.show({ title: tr("Send this as a message?"), quote: text,
-        text: commandWarning(command), yes: tr("Send") });
+        text: commandWarning(command), help: "/-/help", yes: tr("Send") });
       if (answer === null || text !== this.text) return;
     }
     const crowd = place === this.place && crowdOf(this);

@@ -15,6 +15,17 @@ import { tr } from "../base/words.js";
  * @type {Record<string, (typed: TypedCommand) => unknown>} */
 export const features = {};
 
+// Bots have no commands of their own, but may answer the message "/help". So the box asks first if
+// a bot is in sight, or if anything follows the command.
+features["/help"] = ({ box, done }) => {
+  const link = document.querySelector(".foot .help"); // an older node has none
+  const marks = [...document.querySelectorAll("main .bot")].map(mark => mark.textContent);
+  const hasBot = marks.includes(tr("Bot")) || marks.includes(tr("Guest bot"));
+  if (!(link instanceof HTMLElement) || hasBot || /\s/.test(box.text)) return false;
+  done();
+  return link.click();
+};
+
 // A path such as /etc/hosts is not a command.
 const COMMAND = /^\s*\/[\p{L}\p{M}\p{N}_-]+(?=\s|$)/u;
 
@@ -22,6 +33,8 @@ const COMMAND = /^\s*\/[\p{L}\p{M}\p{N}_-]+(?=\s|$)/u;
 export const commandIn = text => COMMAND.exec(text)?.[0].trim();
 
 /** @param {string} command */
-export const commandWarning = command =>
+export function commandWarning(command) {
+  if (command.toLowerCase() === "/help") return "";
   // Translators: %s is what was typed, such as /giphy.
-  tr("This chat has no command %s. Everybody in the room would see your text.", command);
+  return tr("This chat has no command %s. Everybody in the room would see your text.", command);
+}

@@ -8,6 +8,7 @@ export class Ask {
    * @param {object} question
    * @param {string} question.title
    * @param {string} [question.text]    what happens
+   * @param {string} [question.help]    a page of the manual to link to
    * @param {string} [question.quote]   the message that it is about
    * @param {string} [question.yes]     name of the button that does it; without it, only "Close"
    * @param {boolean} [question.isBad]  it cannot be undone
@@ -15,7 +16,7 @@ export class Ask {
    * @param {{label: string, value: string, max: number}} [question.field]
    * @returns {Promise<string | null>}
    */
-  static show({ title, text = "", quote = "", yes = "", isBad = false, refused = "", field }) {
+  static show({ title, text = "", quote = "", yes = "", isBad = false, refused = "", field, help }) {
     const dialog = document.createElement("dialog"), form = document.createElement("form");
     const heading = Ask.add(form, "h2", title);
     heading.id = "ask-title";
@@ -24,6 +25,7 @@ export class Ask {
     form.method = "dialog";
     if (quote) direct(Ask.add(form, "blockquote", quote, "excerpt"), quote);
     if (text) Ask.add(form, "p", text);
+    if (help) Ask.add(form, "a", tr("Help")).setAttribute("href", help);
     const input = document.createElement("input");
     if (field) {
       Object.assign(input, { type: "text", ariaLabel: field.label, value: field.value, maxLength: field.max, autocomplete: "off" });

@@ -98,6 +98,8 @@
     X(ROUTE_PEOPLE_PAGE, "/-/people", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS, handle_browse)    \
     X(ROUTE_ROOM_SETTINGS, "/-/rooms/:room", ROUTE_READS | ROUTE_WRITES, FOR_BROWSERS,            \
       handle_room_settings)                                                                       \
+    X(ROUTE_HELP, "/-/help", ROUTE_READS, FOR_BROWSERS, handle_help)                              \
+    X(ROUTE_HELP_FILE, "/-/help/:name", ROUTE_READS, FOR_BROWSERS, handle_help)                   \
     X(ROUTE_PAGE, "/-/:page", ROUTE_READS, FOR_BROWSERS, handle_page)                             \
     X(ROUTE_THREAD_PAGE, "/:room/thread/:number", ROUTE_READS, FOR_BROWSERS, handle_page)         \
     X(ROUTE_PINS_PAGE, "/:room/pins", ROUTE_READS, FOR_BROWSERS, handle_page)                     \

@@ -14,8 +14,9 @@ enum { REQUEST_MS = 3000, POLL_MS = 250, OTHERS_MS = 15 * 1000, BODY_MAX = 64 * 
 bool check_system(const struct setup *setup)
 {
     if (access("/run/systemd/system", F_OK) != 0)
-        return setup_fail(setup, "systemd does not run here. In a container, use `livetea serve`: "
-                                 "see docs/containers.md.");
+        return setup_fail(setup,
+                          "systemd does not run here. In a container, use `livetea serve`: "
+                          "see docs/containers.md. That node serves it at /-/help/containers.");
     return geteuid() == 0 || setup_fail(setup, "this needs root: run it with sudo.");
 }
 
@@ -179,7 +180,8 @@ static bool check_authority(const struct setup *setup)
 
 bool check_caddy(const struct setup *setup)
 {
-    static const char by_hand[] = "use it as the proxy: see /usr/share/doc/livetea/by-hand.md";
+    static const char by_hand[] = "use it as the proxy: see /usr/share/doc/livetea/by-hand.md, "
+                                  "or docs/by-hand.md in the source";
     if (setup->config.http.user_header[0] != '\0')
         return setup_fail(setup,
                           "http.user_header needs a proxy with a login, and the site of setup "

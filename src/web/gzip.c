@@ -14,6 +14,7 @@ enum {
     LEVEL = 6,
     MEMORY_LEVEL = 8,
     RAW_WINDOW = -15,
+    GZIP_WINDOW = 15 + 16, /* zlib then expects the header of gzip */
     CHUNK = 4096,
     SPAN_MIN = 12,    /* bytes; a shorter span does not pay for its block */
     FILLER = 0xff,    /* never occurs in UTF-8, so no text can match it */
@@ -108,4 +109,16 @@ bool gzip_add(struct buf *out, struct slice text, const struct spans *spans,
     wire_put(out, crc32(0, (const Bytef *)text.at, (uInt)text.len), 4);
     wire_put(out, text.len, 4);
     return !out->overflowed;
+}
+
+void gzip_add_plain(struct buf *out, struct slice gzip, size_t plain_len)
+{
+    z_stream stream = {.next_in = (const Bytef *)gzip.at,
+                       .avail_in = (uInt)gzip.len,
+                       .next_out = (Bytef *)buf_extend(out, plain_len),
+                       .avail_out = (uInt)plain_len};
+    if (inflateInit2(&stream, GZIP_WINDOW) != Z_OK) mem_exhausted(sizeof stream);
+    int result = inflate(&stream, Z_FINISH);
+    assert(result == Z_STREAM_END);
+    (void)inflateEnd(&stream);
 }

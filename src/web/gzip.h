@@ -20,3 +20,7 @@ struct gzip_budget {
  * GZIP_TEXT_MAX, the budget is used up, or the result does not fit. `out` is then useless. */
 bool gzip_add(struct buf *out, struct slice text, const struct spans *spans,
               struct gzip_budget *budget, uint64_t now_ms);
+
+/* Appends the `plain_len` bytes that `gzip` decompresses to. They must fit into `out`. Use it only
+ * for built-in data: it asserts that the data is valid. */
+void gzip_add_plain(struct buf *out, struct slice gzip, size_t plain_len);

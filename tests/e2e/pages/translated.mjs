@@ -35,7 +35,7 @@ const untranslated = [
   [/^#emoji bdi$/, /^:[\w-]+:$/], // the codes that people type
   [/ dd$/, /\b[A-Z]\b(?!\p{L})/gu], // the keys of shortcuts
   [/^#language option$/, /^[^⟦]+$/], // each language has its own name
-  [/^#health /, /\([ -~]+\)$/], // the cluster page's report, to pass on to the operator
+  [/^#health /, /\([ -~]+\)(?=\s*(⟦|$))/], // the cluster page's report, for the operator
   [/^#audit /, /ui\.call_url/],
 ];
 

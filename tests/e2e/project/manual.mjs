@@ -18,9 +18,10 @@ const read = (...parts) => fs.readFileSync(path.join(...parts), 'utf8');
 /** @param {...string} words a command, or none */
 const help = (...words) => execFileSync(program, [...words, '--help'], { encoding: 'utf8' });
 
-test('the reference is current', () => {
+test('the reference and the index are current', () => {
   execFileSync(path.join(top, 'scripts/reference.mjs'), [generator, dir]);
-  for (const page of ['settings-reference.md', 'command-reference.md']) {
+  execFileSync(path.join(top, 'scripts/manual-index.mjs'), [dir]);
+  for (const page of ['settings-reference.md', 'command-reference.md', 'README.md']) {
     const advice = `docs/${page} is stale: run cmake --build --preset dev --target reference`;
     assert.ok(read(dir, page) === read(top, 'docs', page), advice);
   }

@@ -29,6 +29,7 @@ const limit = { timeout: deadline(180_000) };
 // These tell a member nothing about another room or person. The guest walks them all the same.
 const blindRoutes = [
   / \/(assets\/:name|favicon.ico|robots.txt|live\/websocket|livez|readyz|status|metrics)$/,
+  / \/-\/help(\/:name)?$/,
   // They take a bot's token or the cluster's secret.
   / \/(hooks\/|api\/(hooks\/|:method|me\/events|cluster\/|accounts\/:login\/successor))/,
   // They concern only the caller.

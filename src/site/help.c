@@ -1,0 +1,58 @@
+#include "site/help.h"
+
+#include <assert.h>
+
+#include "site/site.h"
+#include "web/assets.h"
+#include "web/gzip.h"
+#include "web/range.h"
+
+/* The URLs stay the same in each release, so browsers must revalidate their copies. */
+static const char help_headers[] =
+    "Cache-Control: private, no-cache\r\n"
+    "Vary: Accept-Encoding\r\n"
+    "Content-Security-Policy: default-src 'none'; style-src 'self'; img-src 'self' data:; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'\r\n"
+    "Referrer-Policy: same-origin\r\n"
+    "X-Content-Type-Options: nosniff\r\n";
+
+static const struct help_file *find_file(struct slice path)
+{
+    for (size_t i = 0; i < help_files_count; i++) {
+        if (slice_is(path, help_files[i].path)) return &help_files[i];
+    }
+    return NULL;
+}
+
+static void respond_file(struct request_context *ctx, const struct http_request *request,
+                         int status, const struct help_file *file)
+{
+    assert(file != NULL);
+    struct http_response response = {.status = status, .type = slice_from(file->type)};
+    LOCAL_BUF(plain, file->plain_len);
+    if (assets_accepts_gzip(request)) {
+        buf_add(&ctx->headers, slice_of("Content-Encoding: gzip\r\n"));
+        response.body = file->gzip;
+    } else {
+        gzip_add_plain(&plain, file->gzip, file->plain_len);
+        response.body = buf_slice(&plain);
+    }
+    context_respond(ctx, &response);
+}
+
+void handle_help(struct request_context *ctx, const struct http_request *request)
+{
+    /* A node that is still joining does not know yet whether the chat has accounts. */
+    if (site_is_closed(ctx, request)) return;
+    const struct help_file *file = find_file(request->path);
+    buf_add(&ctx->headers, slice_from(help_headers));
+    if (file == NULL) {
+        respond_file(ctx, request, 404, find_file(slice_of("404")));
+        return;
+    }
+    buf_printf(&ctx->headers, "ETag: %s\r\n", file->etag);
+    if (range_preconditions(request, file->etag) == 304)
+        context_respond(ctx, &(struct http_response){.status = 304});
+    else
+        respond_file(ctx, request, 200, file);
+}
