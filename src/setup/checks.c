@@ -16,7 +16,7 @@ bool check_system(const struct setup *setup)
     if (access("/run/systemd/system", F_OK) != 0)
         return setup_fail(setup,
                           "systemd does not run here. In a container, use `livetea serve`: "
-                          "see docs/containers.md. That node serves it at /-/help/containers.");
+                          "see docs/containers.md, or /-/help/containers on a running node.");
     return geteuid() == 0 || setup_fail(setup, "this needs root: run it with sudo.");
 }
 

@@ -16,10 +16,13 @@ static const char help_headers[] =
     "Referrer-Policy: same-origin\r\n"
     "X-Content-Type-Options: nosniff\r\n";
 
+/* People type these URLs, and our messages name pages by their Markdown files. */
 static const struct help_file *find_file(struct slice path)
 {
     for (size_t i = 0; i < help_files_count; i++) {
-        if (slice_is(path, help_files[i].path)) return &help_files[i];
+        struct slice end = path;
+        if (!slice_take(&end, help_files[i].path)) continue;
+        if (end.len == 0 || slice_is(end, "/") || slice_is(end, ".md")) return &help_files[i];
     }
     return NULL;
 }
@@ -51,8 +54,9 @@ void handle_help(struct request_context *ctx, const struct http_request *request
         return;
     }
     buf_printf(&ctx->headers, "ETag: %s\r\n", file->etag);
-    if (range_preconditions(request, file->etag) == 304)
-        context_respond(ctx, &(struct http_response){.status = 304});
+    int status = range_preconditions(request, file->etag);
+    if (status == 200)
+        respond_file(ctx, request, status, file);
     else
-        respond_file(ctx, request, 200, file);
+        context_respond(ctx, &(struct http_response){.status = status});
 }

@@ -93,6 +93,8 @@ sub html_of {
     my ($page) = @_;
     my %anchors;
     local $_ = output_of($cmark, qw(-e table -e strikethrough), $page);
+    s{\A<!-- raw HTML omitted -->\n}{}; # the notice of a generated page; e2e.help rejects others
+    die "$page must begin with its title, as in: # Backups\n" unless /\A<h1>/;
     s{<h(\d)>(.*?)</h\1>}{heading(\%anchors, $1, $2)}ge;
     s{<a href="([^"]*)"[^>]*>(.*?)</a>}{link_to($page, $1, $2)}gse;
     s{<img src="([^"]*)"}{picture(resolve($page, $1))}ge;
@@ -103,7 +105,7 @@ sub html_of {
 sub add_page {
     my ($url, $html) = @_;
     die "two pages have the URL $url\n" if $rows{$url};
-    my ($title) = $html =~ m{<h1[^>]*>(.*?)</h1>} or die "$url has no title\n";
+    my ($title) = $html =~ m{<h1[^>]*>(.*?)</h1>};
     $title =~ s/<[^>]*>//g;
     my $class = $url eq '/-/help' ? 'manual contents' : 'manual';
     write_file("$output.html", <<"END");

@@ -49,7 +49,7 @@ test('a guest reaches all pages, and each link, anchor and picture resolves', li
     if (!where.startsWith('/-/help') || !headers['content-type'].includes('html')) continue;
     pages++;
     assert.match(headers['content-security-policy'], /^default-src 'none'/);
-    assert.doesNotMatch(text, /.<!-- raw HTML omitted/, `${where} has lost text in <brackets>`);
+    assert.ok(!text.includes('<!-- raw HTML omitted'), `${where} has lost text in <brackets>`);
     for (const [, link] of text.matchAll(/ (?:href|src)="([^"]*)"/g))
       reached.add(await assertResolves(link, where));
   }
@@ -73,7 +73,7 @@ test('a stranger must sign in, and then arrives at the page', limit, async () =>
   const stranger = new Guest(node);
   for (const name of ['failover.png', 'help%2Fusing', '..%2F-%2Fhelp'])
     assert.notEqual((await stranger.open(`/assets/${name}`)).status, 200, name);
-  for (const name of ['', '/failover.png', '/openapi.yaml', '/missing', '/using'])
+  for (const name of ['', '/', '/failover.png', '/openapi.yaml', '/missing', '/using'])
     assert.match((await stranger.open(`/-/help${name}`)).path, /^\/-\/sign-in/, name);
   const page = await stranger.post({ do: 'sign-in', login: 'gina', password });
   assert.equal(page.path, '/-/help/using');
@@ -91,6 +91,16 @@ test('browsers get gzip, and revalidate their copies', limit, async () => {
   assert.equal(headers['cache-control'], 'private, no-cache');
   assert.equal((await get('/-/help/using', { 'if-none-match': headers.etag })).status, 304);
   assert.equal((await get('/-/help/rooms', { 'if-none-match': headers.etag })).status, 200);
+  assert.equal((await get('/-/help/rooms', { 'if-match': '"other"' })).status, 412);
+});
+
+test('a typed URL may end in a slash, or have the name of the Markdown file', limit, async () => {
+  for (const [page, end] of [
+    ['/-/help', '/'],
+    ['/-/help/backups', '/'],
+    ['/-/help/backups', '.md'],
+  ])
+    assert.ok((await get(page + end)).text === (await get(page)).text, page + end);
 });
 
 test('an unknown page leads to the index', limit, async () => {
