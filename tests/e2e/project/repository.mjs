@@ -69,6 +69,16 @@ test('the lint rejects imports against the order of the folders in assets', asyn
   }
 });
 
+test('the build uses every stylesheet in assets', () => {
+  const lists = sh(top, 'cat src/web/CMakeLists.txt src/site/CMakeLists.txt');
+  for (const file of sh(top, 'scripts/sources "assets/*.css"').match(/.+/g)) {
+    const isUsed = file.includes('/rare_')
+      ? fs.existsSync(path.join(top, file.replace(/css$/, 'js')))
+      : lists.includes(path.relative('assets', file));
+    assert.ok(isUsed, `${file} is unused: see "Add a script" in CONTRIBUTING.md`);
+  }
+});
+
 test('the build rejects a libraft that is newer than the tested one', () => {
   fs.writeFileSync(path.join(dir, 'raft.pc'), 'Name: raft\nDescription: new\nVersion: 0.99.0\n');
   const configure = 'PKG_CONFIG_PATH=$PWD cmake -G Ninja -S "$TOP" -B build 2>&1';
