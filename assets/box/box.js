@@ -1,7 +1,7 @@
 // A message box: the room's, or that of the open thread. It keeps drafts, replies and edits.
 import { Ask } from "../dialogs/ask.js";
 import { Chosen } from "../files/chosen.js";
-import { commandIn, commandWarning, features } from "./commands.js";
+import { commandIn, commandWarning, features, helpLink } from "./commands.js";
 import { crowdOf } from "./crowd.js";
 import { direct } from "../base/direction.js";
 import { Format } from "./format.js";
@@ -319,7 +319,7 @@ export class Box {
       };
       if (open && open({ rest: text.trim().slice(command.length).trim(), box: this, done }) !== false) return;
       const answer = await Ask.show({ title: tr("Send this as a message?"), quote: text,
-        text: commandWarning(command), help: "/-/help", yes: tr("Send") });
+        text: commandWarning(command), help: helpLink()?.href, yes: tr("Send") });
       if (answer === null || text !== this.text) return;
     }
     const crowd = place === this.place && crowdOf(this);

@@ -15,13 +15,17 @@ import { tr } from "../base/words.js";
  * @type {Record<string, (typed: TypedCommand) => unknown>} */
 export const features = {};
 
+/** Returns the sidebar's link to the manual. A node of release 0.5.0 has none.
+ * @returns {HTMLAnchorElement | null} */
+export const helpLink = () => document.querySelector(".foot .help");
+
 // Bots have no commands of their own, but may answer the message "/help". So the box asks first if
-// a bot is in sight, or if anything follows the command.
+// a bot is in sight, or if the text has more than the space that a phone's keyboard adds.
 features["/help"] = ({ box, done }) => {
-  const link = document.querySelector(".foot .help"); // an older node has none
+  const link = helpLink();
   const marks = [...document.querySelectorAll("main .bot")].map(mark => mark.textContent);
   const hasBot = marks.includes(tr("Bot")) || marks.includes(tr("Guest bot"));
-  if (!(link instanceof HTMLElement) || hasBot || /\s/.test(box.text)) return false;
+  if (!link || hasBot || !/^\S+ ?$/.test(box.text)) return false;
   done();
   return link.click();
 };
@@ -34,7 +38,7 @@ export const commandIn = text => COMMAND.exec(text)?.[0].trim();
 
 /** @param {string} command */
 export function commandWarning(command) {
-  if (command.toLowerCase() === "/help") return "";
+  if (command.toLowerCase() === "/help") return tr("Everybody in the room would see your text.");
   // Translators: %s is what was typed, such as /giphy.
   return tr("This chat has no command %s. Everybody in the room would see your text.", command);
 }

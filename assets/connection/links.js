@@ -1,8 +1,10 @@
 // Links and forms within the chat. Without a connection they wait for one, because the browser
 // would replace the chat with its error page. Links lead to the node that serves the page now, and
 // open in the same tab; those to messages without a page load. A click on a message's time puts its
-// link into the address bar.
+// link into the address bar. The manual opens in a new tab, so that forms and chosen files stay.
 import { MESSAGE_PATH, PANEL_PATH } from "../base/paths.js";
+
+const HELP_PATH = /^\/-\/help(\/|$)/;
 
 export class Links {
   /**
@@ -13,6 +15,7 @@ export class Links {
    * @param {() => boolean} world.isLeaving  the client waits for another page
    * @param {(path: string, replace: boolean) => void} world.patch  opens a page over the connection
    * @param {(node: string, path: string) => void} world.load       loads a page
+   * @param {(path: string) => void} world.openHelp  opens the manual after a move to another host
    */
   constructor(world) {
     this.world = world;
@@ -105,7 +108,7 @@ export class Links {
     if (!link || link.matches("[data-phx-link]")) return; // the client opens it over its connection
     // "Connection lost" names its nodes on purpose.
     const node = link.matches(".lost a") ? this.nodeOf(link) : this.world.pageAt();
-    link.target = "";
+    link.target = HELP_PATH.test(link.pathname) ? "_blank" : "";
     if (link.origin !== node) link.href = node + Links.path(link);
   }
 
@@ -129,7 +132,10 @@ export class Links {
     const isWayOut = link.matches(".lost a"), isPatch = link.hasAttribute("data-phx-link");
     const isMessage = [MESSAGE_PATH, PANEL_PATH].some(one => one.test(link.pathname));
     if (isPatch && isJoined) return;
-    if (isWayOut || (isJoined && !isMessage)) {
+    if (HELP_PATH.test(link.pathname)) {
+      if (link.hostname === location.hostname) return;
+      world.openHelp(path);
+    } else if (isWayOut || (isJoined && !isMessage)) {
       if (link.origin === location.origin) return;
       world.load(link.origin, path);
     } else if (isPatch) {

@@ -11,6 +11,7 @@ import { resume } from "./setup_session.js";
 
 const PROBE_MS = 4000;
 const HOME_MS = 1500; // a click waits this long for the node that the page came from
+const TAB_MS = 800; // browsers block a new tab that opens long after the click
 
 const visitorName = () => document.querySelector(".foot .me[href='/'] .name")?.textContent ?? "";
 /** The browser may have no cookie for another host, so a visitor's form needs these. */
@@ -45,6 +46,13 @@ export async function load(node, back) {
   }
 }
 
+/** Prefers the node that the page came from, because another host asks for a sign-in.
+ * @param {string} path */
+async function openHelp(path) {
+  const node = await findReady([location.origin], TAB_MS) || pageAt();
+  window.open(node + path, "_blank", "noopener");
+}
+
 // The client loads a page anew when a node refuses its join, as after a removal from the room.
 // Its address names the node that the page came from, which may be gone.
 const redirect = live.redirect.bind(live);
@@ -63,6 +71,7 @@ export const links = new Links({
   isLeaving: () => hasPendingLink(live),
   patch: (path, replace) => live.js().patch(path, { replace }),
   load,
+  openHelp,
 });
 // The client sets its class for a connection after the change.
 hooks.afterPatch.push(() => links.wish && setTimeout(() => links.resume()));

@@ -25,7 +25,7 @@ export class Ask {
     form.method = "dialog";
     if (quote) direct(Ask.add(form, "blockquote", quote, "excerpt"), quote);
     if (text) Ask.add(form, "p", text);
-    if (help) Ask.add(form, "a", tr("Help")).setAttribute("href", help);
+    if (help) Ask.add(form, "a", tr("Open the manual")).setAttribute("href", help);
     const input = document.createElement("input");
     if (field) {
       Object.assign(input, { type: "text", ariaLabel: field.label, value: field.value, maxLength: field.max, autocomplete: "off" });

@@ -1,4 +1,5 @@
 // Ctrl+K: a dialog that opens a room, a direct conversation or the search.
+import { helpLink } from "../box/commands.js";
 import { Chooser } from "../dialogs/chooser.js";
 import { Directory } from "../people/directory.js";
 import { Options } from "../dialogs/options.js";
@@ -109,6 +110,9 @@ export class Finder {
       if (Options.rank(label, wanted) > 2) list.push({ value: link.getAttribute("href") ?? "", icon: "i-arrow-right", label });
     }
     if (/.{4}|\p{Lo}{2}/u.test(wanted)) list.push(...Finder.more.filter(({ label }) => Options.rank(label, wanted) > 1));
+    const help = helpLink();
+    if (help && [tr("Help"), "help"].some(word => Options.fold(word) === wanted))
+      list.push({ value: "help", icon: "i-arrow-right", label: tr("Help"), act: () => help.click() });
     // Enter takes the first row, which must never create a room.
     if (text) list.push({ value: `/-/search?q=${encodeURIComponent(text)}`, icon: "i-search",
       // Translators: %s is what was typed.

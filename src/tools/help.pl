@@ -121,7 +121,7 @@ sub add_page {
 <link rel="stylesheet" href="/-/help/help.css">
 <nav class="manual-bar">
 <a class="brand" href="/-/help">All help</a>
-<a class="chip" href="/">Back to the chat</a>
+<a class="chip" href="/">Open the chat</a>
 </nav>
 <main class="$class">
 $html</main>

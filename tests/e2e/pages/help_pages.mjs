@@ -11,6 +11,14 @@ let cluster, node, browser;
 
 const follow = (page, name) => page.getByRole('link', { name, exact: true }).click();
 
+/* Expects `act` to open the manual in a new tab, and returns that tab's first section title. */
+async function openManual(page, act) {
+  const [manual] = await Promise.all([page.context().waitForEvent('page'), act()]);
+  const title = await manual.locator('.manual h2').first().textContent();
+  await manual.close();
+  return title;
+}
+
 before(async () => {
   [cluster, browser] = await Promise.all([startTeam(), Browser.start()]);
   [node] = cluster.nodes;
@@ -23,26 +31,39 @@ test('the link and /help open the manual, and a bot can still get /help', limit,
   ).expectsLoss();
   const { page } = tab;
   await page.fill('#compose', 'a draft');
-  await follow(page, 'Help');
-  await page.waitForURL('**/-/help');
-  await tab.open(`${node.url}/lobby`);
-  await becomes(() => page.inputValue('#compose'), 'a draft');
+  await openManual(page, () => follow(page, 'Help'));
+  assert.equal(await tab.text, 'a draft');
 
-  await page.fill('#compose', '/help');
-  await page.click('#send');
-  await page.waitForURL('**/-/help');
-  await tab.open(`${node.url}/lobby`);
-  assert.equal(await page.inputValue('#compose'), '');
+  await page.fill('#compose', '/help '); // a phone's keyboard adds the space
+  await openManual(page, () => page.click('#send'));
+  await becomes(() => tab.text, '');
+
+  await page.keyboard.press('Control+k');
+  await page.locator('dialog input').fill('help');
+  await openManual(page, () => page.keyboard.press('Enter'));
 
   const { token } = await operate(cluster, 'POST /api/bots', { name: 'butler' });
   await must(node, 'POST /api/rooms/lobby/messages', token, { text: 'At your service' });
   await tab.sees('At your service');
   await page.fill('#compose', '/help');
   await page.click('#send');
-  await page.locator('.ask a[href="/-/help"]').waitFor();
+  await openManual(page, () => follow(page, 'Open the manual'));
   await page.locator('.ask button', { hasText: 'Send' }).click();
   await tab.sees('/help');
 });
+
+for (const javaScriptEnabled of [true, false]) {
+  test(`Help keeps a form, ${javaScriptEnabled ? 'with' : 'without'} scripts`, limit, async () => {
+    const tab = await browser.tab({ javaScriptEnabled });
+    const { page } = tab;
+    await tab.signIn(cluster, node.url, 'Kari');
+    await page.goto(`${node.url}/-/settings`);
+    if (javaScriptEnabled) await tab.connected();
+    await page.fill('#status-text', 'At lunch');
+    await openManual(page, () => follow(page.locator('#status'), 'Help'));
+    assert.equal(await page.inputValue('#status-text'), 'At lunch');
+  });
+}
 
 test('a guest signs in on a phone, and reads the section of a link', limit, async () => {
   await addPerson(cluster, 'gina', { role: 'guest' });
@@ -56,12 +77,12 @@ test('a guest signs in on a phone, and reads the section of a link', limit, asyn
   await page.keyboard.press('Enter');
   await page.waitForURL(section);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  const table = page.locator('table').first();
+  assert.ok(await table.evaluate(one => one.scrollWidth <= one.clientWidth), 'the table fits');
   await tab.accessible();
 
-  await follow(page, 'Back to the chat');
+  await page.click('.manual-bar .chip');
   await page.waitForURL(`${node.url}/`);
   await tab.connected();
-  await follow(page, 'Help');
-  await page.waitForURL('**/-/help');
-  assert.equal(await page.locator('h2').first().textContent(), 'Chatting');
+  assert.equal(await openManual(page, () => follow(page, 'Help')), 'Chatting');
 });
