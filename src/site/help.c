@@ -45,8 +45,9 @@ static void respond_file(struct request_context *ctx, const struct http_request 
 
 void handle_help(struct request_context *ctx, const struct http_request *request)
 {
-    /* A node that is still joining does not know yet whether the chat has accounts. */
-    if (site_is_closed(ctx, request)) return;
+    /* A node that lacks events may not know yet that the chat has accounts. It still serves those
+     * who are signed in, because its warning on their pages links here. */
+    if (ctx->caller.principal.kind != PRINCIPAL_ACCOUNT && site_is_closed(ctx, request)) return;
     const struct help_file *file = find_file(request->path);
     buf_add(&ctx->headers, slice_from(help_headers));
     if (file == NULL) {

@@ -7,6 +7,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../../lib/cluster.mjs';
 import { json, post, postForm, postJson, request } from '../../lib/http.mjs';
 import { Page, Refused, Socket, visit } from '../../lib/phoenix.mjs';
+import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 // With one web thread, all connections see the same state.
@@ -41,7 +42,7 @@ const upgrade = (node, csrf) => Socket.open(node.url, { csrf }).then(
 
 /* Checks what a node with a gap answers to new clients. */
 async function assertClosed(node, csrf, elsewhere) {
-  for (const address of ['/', '/lobby', '/cluster']) {
+  for (const address of ['/', '/lobby', '/cluster', '/-/help']) {
     const answer = await request(node.url + address);
     assert.equal(answer.status, 503, address);
     assert.equal(answer.headers['retry-after'], '1');
@@ -65,6 +66,32 @@ async function assertClosed(node, csrf, elsewhere) {
   assert.equal(sent.status, 503);
   assert.equal(JSON.parse(sent.text).error, 'catching_up');
 }
+
+test('a node with a gap serves the manual only to a session that it knows', { timeout: deadline(120_000) }, async t => {
+  const cluster = await startTeam({ nodes: 3, options: ['--store-keep-log', '64'] });
+  t.after(() => cluster.down());
+  const [one, , three] = cluster.nodes;
+  const history = path.join(three.dataDir, 'history'), early = `${three.dataDir}.early`;
+  const token = await addPerson(cluster, 'kari');
+  const { cookie } = await new Guest(one).signIn('kari');
+  await cluster.level();
+  await three.stop();
+  fs.cpSync(history, early, { recursive: true });
+  three.start();
+  await cluster.ready();
+  for (let i = 0; i < 200; i++) await must(one, 'POST /api/rooms/lobby/messages', token, { text: `tea ${i}` });
+  await cluster.level();
+  await until('it has taken a snapshot', async () => (await three.status()).raft.snapshot_index > 64);
+  for (const node of cluster.nodes) await node.stop();
+  fs.rmSync(history, { recursive: true });
+  fs.renameSync(early, history);
+  three.start();
+
+  const get = where => request(three.url + where, { headers: { cookie } });
+  await until('it knows of its gap', async () => /This node is catching up/.test((await get('/lobby')).text));
+  assert.equal((await get('/-/help/troubleshooting')).status, 200);
+  assert.equal((await request(`${three.url}/-/help/troubleshooting`)).status, 503);
+});
 
 describe('a node alone with a gap', () => {
   let cluster, csrf;
