@@ -88,7 +88,7 @@ set(STYLES
     box/box.css
     notifications/notifications.css
     old_browsers/old_browsers.css
-    messages/paste.css
+    messages/links.css
     people/person.css
     people/picker.css
     rooms/shell.css
