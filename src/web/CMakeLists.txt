@@ -76,7 +76,7 @@ livetea_bundle(account.js start_account.js)
 livetea_bundle(offline-script.txt installed/offline.js)
 livetea_bundle(sw.js installed/sw.js offline-script offline-style)
 
-# The parts of the chat's stylesheet. Of two rules with the same specificity, the later one wins.
+# The parts of the chat's stylesheet. A later rule wins if the specificity is the same.
 set(STYLES
     base/livetea.css
     dialogs/choosers.css
