@@ -643,6 +643,7 @@ paths:
         schema:
           type: string
           enum: [api.test, auth.test, chat.postMessage, chat.update, chat.delete, chat.getPermalink,
+                 chat.startStream, chat.appendStream, chat.stopStream,
                  reactions.add, reactions.remove, files.getUploadURLExternal, files.completeUploadExternal,
                  conversations.open, conversations.list, conversations.info, conversations.history,
                  conversations.replies, conversations.members, assistant.threads.setStatus,
@@ -2471,6 +2472,7 @@ components:
               id: {type: string, pattern: '^[0-9a-f]{32}$'}
               login: {type: string, description: The present one}
         edited_at: {type: string, format: date-time, description: When its text was last changed}
+        unfinished: {type: boolean, enum: [true], description: A bot streams it; `text` has the Markdown so far}
         removed: &removed {type: boolean, enum: [true], description: It was removed; `text` is empty}
         reactions:
           type: array
@@ -2506,7 +2508,8 @@ components:
             room_announcement_set, room_group_set, later_set, later_due,
             guest_created, guest_invited, guest_role_set, codes_guessed, settings_named,
             app_lease_set, language_set, manager_set, guest_bot_created, email_set,
-            mail_choice_set, mail_sent, invitation_addressed, later_held, emoji_set]
+            mail_choice_set, mail_sent, invitation_addressed, later_held, emoji_set,
+            text_appended]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}

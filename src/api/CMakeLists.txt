@@ -8,5 +8,5 @@ livetea_layer(api
         accounts/emoji.c accounts/later.c files/upload_bytes.c files/upload_routes.c
         apps/lease.c apps/payload.c apps/socket.c bot_feed.c
         slack/arguments.c slack/call.c slack/channel.c slack/files.c slack/lookup.c
-        slack/messages.c slack/methods.c slack/post.c slack/reading.c slack/token.c
+        slack/messages.c slack/methods.c slack/post.c slack/reading.c slack/stream.c slack/token.c
     BELOW auth node config push slack pages actions live web cluster projections store chat base)

@@ -5,10 +5,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/all_rooms.h"
-#include "chat/changes.h"
 #include "chat/markup/url.h"
 #include "chat/permissions.h"
 #include "chat/stand_ins.h"
+#include "chat/streaming.h"
 
 enum { INSERTS_MAX = 16 }; /* more new entries are sorted in instead */
 
@@ -40,13 +40,14 @@ static struct slice kept_text(struct slice text)
 }
 
 static struct wording last_wording_of(const struct chat_room *room, struct event *last,
-                                      bool *is_last_line, struct slice *files)
+                                      bool *is_last_line, uint64_t *finished, struct slice *files)
 {
     struct changes changes;
     if (room->last == NULL || event_decode(last, shared_slice(room->last), NULL) != 0 ||
         !changes_read(&changes, shared_slice_or_empty(room->last_changes)))
         return (struct wording){.number = 0};
     *is_last_line = is_line(last, &changes);
+    *finished = finished_by(last, &changes);
     struct wording wording = changes_wording(&changes, last);
     if (wording.text.len == 0 && !changes.is_removed) *files = last->files;
     wording.text = kept_text(wording.text);
@@ -59,7 +60,8 @@ static struct shared *card_new(const struct chat_room *room)
     struct slice files = slice_of("");
     struct slice key = chat_room_name(room), value = shared_slice_or_empty(room->state);
     bool last_is_line = false;
-    struct wording wording = last_wording_of(room, &last, &last_is_line, &files);
+    uint64_t finished = 0;
+    struct wording wording = last_wording_of(room, &last, &last_is_line, &finished, &files);
     struct room_state state = room_state_read(value);
     LOCAL_BUF(path, 3 * ROOM_MAX + 1);
     buf_add_char(&path, '/');
@@ -73,7 +75,8 @@ static struct shared *card_new(const struct chat_room *room)
                                .last_number = room->last_number,
                                .last_at_ms = last.number != 0 ? last.at_ms : room->last_at_ms,
                                .last_sender_id = room->last_sender_id,
-                               .last_is_line = last_is_line};
+                               .last_is_line = last_is_line,
+                               .last_finished = finished};
     card->id = room_id_of(key);
     card->key = slice_keep(&at, key);
     card->state = room_state_read(slice_keep(&at, value));

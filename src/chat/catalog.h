@@ -25,6 +25,7 @@ struct room_card { /* the slices point into the card's own memory */
     int64_t last_at_ms;
     struct sender_id last_sender_id;
     bool last_is_line;        /* it is in memory, and is_line holds */
+    uint64_t last_finished;   /* see finished_by; 0 if it is not in memory */
     struct slice last_sender; /* the name in the event */
     struct wording last;      /* its beginning; empty if it is removed or not in memory */
     struct slice last_files;  /* its list of files if it has no text; else empty */

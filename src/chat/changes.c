@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/little_endian.h"
+#include "base/text.h"
 #include "base/wire.h"
 
 enum {
@@ -13,14 +14,11 @@ enum {
     FLAG_PINNED = 4,
     FLAG_REPLY = 8,
     FLAG_MENTIONS = 16,
+    FLAG_PIECES = 32,
     ID = sizeof(struct sender_id),
     REPLY = 8 + ID
 };
-enum {
-    EMPTY = 1 + 8 + 2 + 4 + 1, /* bytes of a value with nothing but flags */
-    VALUE_MAX = 64 + EDITS_MAX * 8 + REPLIES_MAX * REPLY + CHAT_TEXT_MAX + MENTION_LIST_MAX +
-                REACTIONS_MAX * (4 + REACTION_BYTES_MAX + REACTION_PEOPLE_MAX * ID)
-};
+enum { EMPTY = 1 + 8 + 2 + 4 + 1 }; /* bytes of a value with nothing but flags */
 
 /* ---- reading ---- */
 
@@ -49,6 +47,8 @@ bool changes_read(struct changes *changes, struct slice value)
     changes->edited_at_ms = (int64_t)wire_get(&wire, 8);
     changes->edits_count = (uint32_t)wire_get(&wire, 2);
     changes->edits = wire_take(&wire, 8 * (uint64_t)changes->edits_count).at;
+    if ((flags & FLAG_PIECES) != 0) changes->pieces_count = (uint32_t)wire_get(&wire, 2);
+    if (changes->pieces_count > changes->edits_count) return false;
     changes->text = wire_take(&wire, wire_get_u32(&wire));
     if ((flags & FLAG_MENTIONS) != 0) changes->mentions = wire_get_long_text(&wire);
     uint64_t count = wire_get(&wire, 1);
@@ -158,6 +158,12 @@ static uint32_t reactions_left(const struct changes *changes, const struct comma
 
 bool changes_take(const struct changes *changes, struct command *command)
 {
+    if (command->kind == EVENT_TEXT_APPENDED) {
+        command->changes_left = 1; /* no other change may overtake it, such as the last edit */
+        return changes->edits_count < EDITS_MAX &&
+               text_code_points(changes->text) + text_code_points(command->text) <=
+                   CHAT_TEXT_CODE_POINTS_MAX;
+    }
     bool is_edit = command->kind == EVENT_MESSAGE_EDITED;
     bool is_reaction =
         command->kind == EVENT_REACTION_CHANGED && slice_starts(command->text, slice_of("+"));
@@ -272,17 +278,22 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     bool is_read = changes_read(&changes, before);
     assert(is_read);
     bool is_removed = changes.is_removed || changes_is_removal(event);
-    bool is_edit = event->kind == EVENT_MESSAGE_EDITED && changes.edits_count < EDITS_MAX &&
+    bool is_edit = is_edit_kind(event->kind) && changes.edits_count < EDITS_MAX &&
                    event->number > last_edit(&changes);
+    bool is_piece = is_edit && event->kind == EVENT_TEXT_APPENDED;
     bool is_edited = !is_removed && (changes.is_edited || is_edit);
-    struct slice text = is_edit ? event->body : changes.text;
+    struct slice text = is_edit && !is_piece ? event->body : changes.text;
+    struct slice piece = slice_of("");
+    if (is_piece && text.len + event->body.len <= CHAT_TEXT_MAX) piece = event->body;
+    if (is_piece) changes.pieces_count = changes.edits_count + 1;
     struct slice mentions = is_edit ? event->mentions : changes.mentions;
     if (event->kind == EVENT_MESSAGE_PINNED) changes.is_pinned = slice_is(event->body, "yes");
     unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
                      (changes.is_only_in_thread ? FLAG_REPLY : 0u) |
-                     (mentions.len > 0 ? FLAG_MENTIONS : 0u);
+                     (mentions.len > 0 ? FLAG_MENTIONS : 0u) |
+                     (changes.pieces_count > 0 ? FLAG_PIECES : 0u);
 
-    LOCAL_BUF(out, VALUE_MAX);
+    LOCAL_BUF(out, CHANGES_BYTES_MAX);
     wire_put(&out, is_removed ? FLAG_REMOVED : flags, 1);
     wire_put(&out, (uint64_t)(is_edit ? event->at_ms : changes.edited_at_ms), 8);
     add_edits(&out, &changes, is_edit ? event : NULL);
@@ -290,8 +301,10 @@ struct shared *changes_apply(struct slice before, const struct event *event)
         wire_put(&out, 0, 4);
         wire_put(&out, 0, 1);
     } else {
-        wire_put(&out, text.len, 4);
+        if (changes.pieces_count > 0) wire_put(&out, changes.pieces_count, 2);
+        wire_put(&out, text.len + piece.len, 4);
         buf_add(&out, text);
+        buf_add(&out, piece);
         if (mentions.len > 0) wire_put_long_text(&out, mentions);
         bool is_reaction =
             event->kind == EVENT_REACTION_CHANGED || event->kind == EVENT_REACTION_REMOVED;
@@ -320,7 +333,7 @@ struct shared *changes_apply_to_thread(struct slice before, const struct event *
     bool is_listed = is_standing(event) && earlier + later < REPLIES_MAX;
     uint32_t count = earlier + later + (is_listed ? 1u : 0u);
 
-    LOCAL_BUF(out, VALUE_MAX);
+    LOCAL_BUF(out, CHANGES_BYTES_MAX);
     buf_add(&out, before.len == 0 ? slice_make(unchanged, EMPTY)
                                   : slice_first(before, before.len - replies_len(&changes)));
     if (count > 0) wire_put(&out, count, 2);

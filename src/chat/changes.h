@@ -6,7 +6,8 @@
  * events are applied a second time, the value stays the same.
  *
  * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread,
- * 16 mentions) | time of the last edit i64 | edits u16, their numbers u64 each
+ * 16 mentions, 32 pieces) | time of the last edit i64 | edits u16, their numbers u64 each
+ * | only with their flag: pieces u16
  * | length of the newest text u32, text | only with their flag: length of its mentions u16, list
  * | reactions u8, each: length of the emoji u8, emoji, people u16, their sender ids 16 each
  * | only if there are any: replies u16, each: its number u64, its sender id 16. Pure.
@@ -23,6 +24,12 @@ enum {
     REPLIES_MAX = 1000            /* in one thread */
 };
 
+enum {
+    CHANGES_BYTES_MAX = 64 + EDITS_MAX * 8 + REPLIES_MAX * (8 + 16) + CHAT_TEXT_MAX +
+                        MENTION_LIST_MAX +
+                        REACTIONS_MAX * (4 + REACTION_BYTES_MAX + REACTION_PEOPLE_MAX * 16)
+};
+
 struct reaction {
     struct slice emoji;
     uint32_t people;
@@ -36,7 +43,8 @@ struct changes { /* the slices point into the value */
     struct slice text;     /* the newest text, if the message was edited */
     struct slice mentions; /* of that text (mentions.h) */
     uint32_t edits_count;
-    const char *edits; /* numbers of the edits' events, 8 bytes each */
+    const char *edits;     /* numbers of the edits' events, 8 bytes each */
+    uint32_t pieces_count; /* so many of the first edits have appended a piece (streaming.h) */
     size_t reactions_count;
     struct reaction reactions[REACTIONS_MAX];
     uint32_t replies_count; /* without removed ones. A removed message keeps its thread */
@@ -71,15 +79,14 @@ bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sen
  * variation selectors, which some keyboards add and others do not. */
 const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji);
 
-/* Can the message take this edit or reaction, in command->format? Sets command->changes_left. */
+/* Can the message take this edit, piece or reaction, in command->format? Sets command->changes_left. */
 bool changes_take(const struct changes *changes, struct command *command);
 
 /* Does this event show that the message `about` was removed? An erased edit does, too: only a
  * removal erases it, and a backup or an export may end before that removal. */
 static inline bool changes_is_removal(const struct event *event)
 {
-    return event->kind == EVENT_MESSAGE_REMOVED ||
-           (event->kind == EVENT_MESSAGE_EDITED && event->is_erased);
+    return event->kind == EVENT_MESSAGE_REMOVED || (is_edit_kind(event->kind) && event->is_erased);
 }
 
 /* Does the message count as unread in its room? */

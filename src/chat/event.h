@@ -57,6 +57,7 @@
  *               | if it has a thread: "thread", its number u64, broadcast u8
  *   version 4   "livetea event 4\n" | the same as in version 3 | "imported", if it is
  *   version 5   "livetea event 5\n" | the same as in version 4
+ *   version 6   "livetea event 6\n" | the same
  *
  * So two nodes with the same digest at a number have the same history up to there. A body of
  * version 2 can be erased with its salt, and the history still verifies. Without the salt, nobody
@@ -111,6 +112,13 @@ struct event {
 static inline bool is_message(const struct event *event)
 {
     return event->kind == EVENT_MESSAGE_SENT;
+}
+
+/* Did this message begin without a text? See streaming.h. */
+static inline bool is_streamed(const struct event *event)
+{
+    return is_message(event) && event->body.len == 0 && event->files.len == 0 &&
+           !event->is_erased && !event->is_unreadable;
 }
 
 /* Is it a placeholder whose message is still wanted? */

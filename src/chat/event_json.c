@@ -4,7 +4,7 @@
 #include "base/json.h"
 #include "base/not_zeroed.h"
 #include "base/text.h"
-#include "chat/changes.h"
+#include "chat/streaming.h"
 #include "chat/ts.h"
 
 /* The member for event.about. */
@@ -94,6 +94,7 @@ void event_json_add(struct buf *out, const struct event *message, const struct a
     add_members(out, message, changes_text(&changes, message), accounts);
     if (!changes.is_removed) add_files(out, message, false);
     add_mentions(out, changes_wording(&changes, message).mentions, accounts);
+    if (is_unfinished(message, &changes)) json_add_bool(out, "unfinished", true);
     changes_add_json(out, &changes);
     buf_add_char(out, '}');
 }

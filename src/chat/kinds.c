@@ -24,6 +24,12 @@ static enum chat_rejection check_text(struct slice text)
     return text_code_points(text) > CHAT_TEXT_CODE_POINTS_MAX ? CHAT_TEXT_TOO_LONG : CHAT_ACCEPTED;
 }
 
+static enum chat_rejection check_piece(struct slice piece)
+{
+    enum chat_rejection rejection = check_text(piece);
+    return rejection == CHAT_TEXT_EMPTY ? CHAT_ACCEPTED : rejection;
+}
+
 static_assert(ITEM_NAME_MAX + 2 == REACTION_BYTES_MAX, "each custom emoji can be a reaction");
 
 bool emoji_name_is_valid(struct slice name)
@@ -254,6 +260,7 @@ static enum chat_rejection check_emoji_picture(struct slice list)
 #define CHECKED(function, refers) .check = (function), .reference = (refers)
 
 static const struct body text_body = {CHECKED(check_text, REFERS_BY_LINKS), .typed_as = "text"};
+static const struct body piece_body = {CHECKED(check_piece, REFERS_TO_NONE)};
 static const struct body description_body = {CHECKED(check_description, REFERS_BY_LINKS),
                                              .typed_as = "description"};
 static const struct body digest_body = {CHECKED(check_digest, REFERS_BY_DIGEST)};

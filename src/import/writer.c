@@ -33,6 +33,7 @@ bool writer_append(struct import *import, struct event *event)
 
 static bool is_accepted(const struct chat *chat, const struct command *command)
 {
+    if (command_begins_stream(command)) return false; /* a bot's message without words */
     if (is_account_kind(command->kind) || command->kind == EVENT_ROOM_DEFAULT_SET)
         return chat_judge(chat, command) == CHAT_ACCEPTED;
     return chat_check(&chat->limits, command) == CHAT_ACCEPTED;

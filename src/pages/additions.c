@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "chat/file_names.h"
+#include "chat/streaming.h"
 #include "pages/markup.h"
 #include "pages/sidebar.h"
 
@@ -108,14 +109,28 @@ static uint32_t marks_max(const struct changes *changes)
     return len > LINE_ADDED_MAX ? 0 : (uint32_t)((LINE_ADDED_MAX - len) / MARK_HTML);
 }
 
-void additions_add_changes(struct buf *out, const struct changes *changes, uint8_t language)
+/* Returns the word after the text, or NULL. */
+static const char *state_word(const struct event *message, const struct changes *changes,
+                              uint8_t language)
+{
+    if (!is_unfinished(message, changes)) /* Translators: a mark after the text of a message. */
+        return is_edited_later(message, changes) ? tr(language, "edited") : NULL;
+    if (clock_wall_ms() < stream_moved_ms(message, changes) + STREAM_IDLE_MS)
+        /* Translators: a mark after a message that a bot is still writing. */
+        return tr(language, "writing…");
+    /* Translators: a mark after a message that a bot has stopped writing halfway. */
+    return tr(language, "unfinished");
+}
+
+void additions_add_changes(struct buf *out, const struct event *message,
+                           const struct changes *changes, uint8_t language)
 {
     uint32_t left = marks_max(changes);
-    if (changes->is_edited) {
+    const char *word = state_word(message, changes, language);
+    if (word != NULL) {
         markup_add(out, " <time class=\"edited\" datetime=\"");
-        clock_add_rfc3339(out, changes->edited_at_ms, 0);
-        /* Translators: a mark after the text of a message. */
-        buf_printf(out, "\">%s</time>", tr(language, "edited"));
+        clock_add_rfc3339(out, stream_moved_ms(message, changes), 0);
+        buf_printf(out, "\">%s</time>", word);
     }
     if (changes->reactions_count == 0) return;
     markup_add(out, "<div class=\"reactions\" aria-live=\"off\">");

@@ -14,7 +14,8 @@ enum { QUOTE_MAX = 80 }; /* bytes of the quoted text */
  * each time, so it disappears when that message is removed. Adds nothing if it is not a reply. */
 void additions_add_quote(struct buf *out, const struct event *event, const struct bodies *bodies);
 /* Adds "edited" and the reactions. */
-void additions_add_changes(struct buf *out, const struct changes *changes, uint8_t language);
+void additions_add_changes(struct buf *out, const struct event *message,
+                           const struct changes *changes, uint8_t language);
 
 /* Adds a message's address, "/lobby/48214". */
 void additions_add_address(struct buf *out, struct slice room, uint64_t number);

@@ -156,7 +156,7 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
         thread_marks_add_above(out, event, &changes, bodies);
         additions_add_quote(out, event, bodies);
         add_content(out, event, changes_wording(&changes, event), bodies);
-        additions_add_changes(out, &changes, language);
+        additions_add_changes(out, event, &changes, language);
     }
     thread_marks_add_below(out, event, &changes, bodies);
 }

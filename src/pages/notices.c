@@ -184,7 +184,7 @@ static void tell_listed(const struct live *live, const struct overview_room *roo
 
 static void tell_card(const struct live *live, const struct room_card *card)
 {
-    if (card == NULL || card->last_number <= page_socket_of(live->channel)->followed->number ||
+    if (card == NULL || card->last_finished <= page_socket_of(live->channel)->followed->number ||
         !card->last_is_line || !is_unread(live, &card->id, card->messages) ||
         sender_id_equal(&card->last_sender_id, &live->session->principal.id))
         return;
@@ -202,8 +202,9 @@ void notices_tell_followed(const struct live *live, const struct overview *overv
     struct followed *followed = page_socket_of(live->channel)->followed;
     if (followed == NULL || overview == NULL) return;
     size_t listed = overview->has_accounts ? 0 : overview->rooms_count;
-    for (size_t i = 0; i < listed && overview->rooms[i].last_number > followed->number; i++)
-        tell_listed(live, &overview->rooms[i]);
+    for (size_t i = 0; i < listed; i++)
+        if (overview->rooms[i].last_finished > followed->number)
+            tell_listed(live, &overview->rooms[i]);
     const struct account *account = page_account(live);
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];

@@ -20,6 +20,7 @@ livetea_layer(store
         renew.c
         rows.c
         single_advice.c
+        streamed.c
         sweep.c
         threads.c
         times.c

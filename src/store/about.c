@@ -1,9 +1,9 @@
 #include "store/about.h"
 
 #include "base/ascii.h"
-#include "chat/changes.h"
 #include "chat/items.h"
 #include "chat/room.h"
+#include "chat/streaming.h"
 #include "store/read_all.h"
 
 enum { THREAD_SCAN_MAX = 1000 }; /* events; an older thread always counts as uncertain */
@@ -37,8 +37,10 @@ static enum chat_rejection judge(const struct accounts *accounts, const struct p
         return changes_find_reaction(&changes, command->text) != NULL ? CHAT_ACCEPTED
                                                                       : CHAT_NO_REACTION;
     if (is_stray_custom(accounts, &changes, command)) return CHAT_REACTION_INVALID;
+    if (command->kind == EVENT_TEXT_APPENDED && !is_unfinished(message, &changes))
+        return CHAT_NOT_STREAMING;
     if (!changes_take(&changes, command))
-        return command->kind == EVENT_MESSAGE_EDITED ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
+        return is_edit_kind(command->kind) ? CHAT_EDITS_FULL : CHAT_REACTIONS_FULL;
     if (command->kind != EVENT_MESSAGE_REMOVED) return CHAT_ACCEPTED;
     command->thread = message->thread;
     ascii_write_hex(text->bytes, &message->digest, sizeof message->digest);

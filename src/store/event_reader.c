@@ -455,7 +455,7 @@ void event_reader_check(struct event_reader *reader, uint64_t number)
         is_sound = stream_row_read(reader->store, reader->txn, event.room, event.seq, &changes) ==
                        number &&
                    room_get(reader->store, reader->txn, event.room, &room) == 0;
-    if (is_sound && event.kind == EVENT_MESSAGE_EDITED &&
+    if (is_sound && is_edit_kind(event.kind) &&
         stream_row_read(reader->store, reader->txn, event.room, event.seq, &changes) != 0)
         is_sound = !stream_row_differs(&changes, &event);
     (void)report(reader, is_sound ? 0 : ERR_DATA, "the rows of an event are wrong");

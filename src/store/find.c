@@ -4,6 +4,7 @@
 #include "chat/changes.h"
 #include "chat/file_names.h"
 #include "store/read_all.h"
+#include "store/streamed.h"
 #include "store/times.h"
 
 enum { CLOCK_EVERY_BYTES = 64 * 1024 /* of events between two checks of the deadline */ };
@@ -16,8 +17,7 @@ static bool shows(struct event_reader *reader, const struct event *event, struct
 {
     struct changes changes;
     uint64_t number = is_message(event) ? event->number : event->about;
-    if (event->is_erased || (!is_message(event) && event->kind != EVENT_MESSAGE_EDITED))
-        return false;
+    if (event->is_erased || (!is_message(event) && !is_edit_kind(event->kind))) return false;
     if (event_reader_message(reader, number, message, bytes) != 0) return false;
     if (!changes_read(&changes, message->changes) || changes.is_removed) return false;
     uint64_t last = changes.is_edited ? changes_edit(&changes, changes.edits_count - 1) : number;
@@ -52,10 +52,20 @@ static void report(struct scan *scan, const struct event *message, struct slice 
     scan->found++;
 }
 
+static bool is_piece(struct slice bytes)
+{
+    return event_peek_has_subject(bytes) &&
+           slice_equal(event_peek_type(bytes), event_kinds[EVENT_TEXT_APPENDED].type);
+}
+
 static void try_text(struct scan *scan, struct slice bytes)
 {
     struct event event, message;
-    if (!search_has_words(scan->finding->search, event_peek_body(bytes), &scan->scratch)) return;
+    struct slice text = event_peek_body(bytes);
+    if (is_piece(bytes) &&
+        (event_decode(&event, bytes, NULL) != 0 || !streamed_text_at(scan->reader, &event, &text)))
+        return;
+    if (!search_has_words(scan->finding->search, text, &scan->scratch)) return;
     if (event_decode(&event, bytes, NULL) != 0) /* the reader reports the damage */
         scan->rv = event_reader_get(scan->reader, scan->next, &event, NULL);
     if (scan->rv == 0 && shows(scan->reader, &event, &message, &bytes))

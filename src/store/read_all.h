@@ -8,10 +8,10 @@
 #pragma once
 #include "store/event_store.h"
 
-/* Is there anything to delete? A message may have files and no text. */
+/* Is there anything to delete? A message may have files and no text, or get its text later. */
 static inline bool event_has_content(const struct event *event)
 {
-    return event->body.len > 0 || event->files.len > 0;
+    return event->body.len > 0 || event->files.len > 0 || is_streamed(event);
 }
 
 /* Reads one event, or returns ERR_NOT_FOUND. `bytes`, which may be NULL, is set to its encoded

@@ -54,9 +54,11 @@ bool stream_row_differs(const struct changes *changes, const struct event *event
     if (changes->is_removed || event->is_erased || changes->edits_count == 0 ||
         changes_edit(changes, changes->edits_count - 1) != event->number)
         return false;
+    struct slice text = changes->text;
+    if (event->kind == EVENT_TEXT_APPENDED && text.len > event->body.len)
+        text = slice_skip(text, text.len - event->body.len);
     return !changes->is_edited || changes->edited_at_ms != event->at_ms ||
-           !slice_equal(changes->text, event->body) ||
-           !slice_equal(changes->mentions, event->mentions);
+           !slice_equal(text, event->body) || !slice_equal(changes->mentions, event->mentions);
 }
 
 /* ---- rooms by name ---- */
@@ -363,7 +365,7 @@ static int put_thread_change(const struct event_store *store, MDB_txn *txn,
     char at[STREAM_KEY_MAX];
     struct event first, reply = {.thread = event->thread};
     struct slice old = {NULL, 0};
-    bool is_erased_edit = event->kind == EVENT_MESSAGE_EDITED && event->is_erased;
+    bool is_erased_edit = is_edit_kind(event->kind) && event->is_erased;
     int rv = is_erased_edit ? get_event(store, txn, event->about, &reply) : 0;
     if (rv != 0 || reply.thread == 0) return rv;
     rv = get_event(store, txn, reply.thread, &first);

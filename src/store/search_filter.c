@@ -8,6 +8,7 @@
 #include "chat/file_names.h"
 #include "chat/search_bits.h"
 #include "store/read_all.h"
+#include "store/streamed.h"
 
 enum {
     GROUP = 64, /* blocks. One word has the same bit of all of them, so one read asks them all */
@@ -124,10 +125,13 @@ static void merge(const struct building *building, uint64_t block)
 static void add_event(struct building *building, const struct event *event)
 {
     struct event message;
-    if (event->kind == EVENT_MESSAGE_EDITED && block_of(event->about) < building->edits_from)
+    struct slice text = event->body;
+    if (event->kind == EVENT_TEXT_APPENDED && !streamed_text_at(building->reader, event, &text))
+        return;
+    if (is_edit_kind(event->kind) && block_of(event->about) < building->edits_from)
         building->edits_from = block_of(event->about);
     if (event->files.len == 0)
-        add_text(building, event->room, event->body);
+        add_text(building, event->room, text);
     else if (event_reader_message(building->reader, event->number, &message, NULL) == 0)
         add_with_files(building, &message);
 }
@@ -137,7 +141,7 @@ static bool on_block_row(void *owner, uint64_t number, struct slice bytes)
     struct building *building = owner;
     struct event event;
     if (event_decode(&event, bytes, NULL) == 0 && !event.is_erased &&
-        (is_message(&event) || event.kind == EVENT_MESSAGE_EDITED) &&
+        (is_message(&event) || is_edit_kind(event.kind)) &&
         !event_reader_hides(building->reader, &event))
         add_event(building, &event);
     return number < building->last;

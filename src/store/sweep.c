@@ -188,12 +188,13 @@ static void review_event(struct reading *reading, uint64_t number, struct slice 
         if (reading->rv == 0 && event.kind == EVENT_PURGE_BEGAN) note_purge(review, &event);
         return;
     }
-    if (event_peek_files(bytes).len == 0 && event_peek_body(bytes).len == 0) return;
     uint64_t purge = find_purge(review, find_sender(reading, number, bytes));
     int rv =
         purge == 0 ? ERR_NOT_FOUND : event_reader_message(reading->reader, number, &event, NULL);
     if (rv != ERR_NOT_FOUND) reading->rv = rv;
-    if (rv != 0 || !changes_read(&changes, event.changes) || changes.is_removed) return;
+    if (rv != 0 || !event_has_content(&event) || !changes_read(&changes, event.changes) ||
+        changes.is_removed)
+        return;
     if (changes.edits_count == 0 || changes_edit(&changes, changes.edits_count - 1) < purge)
         add_chore(reading->sweep, EVENT_MESSAGE_REMOVED, event.room, number);
 }

@@ -17,6 +17,7 @@ static const struct argument {
     {"channel", TEXT, NULL},
     {"channel_id", TEXT, NULL},
     {"channels", TEXT, NULL},
+    {"chunks", LIST, "invalid_chunks"},
     {"cursor", TEXT, NULL},
     {"email", TEXT, NULL},
     {"error", TEXT, NULL},

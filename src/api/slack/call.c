@@ -108,6 +108,7 @@ static const char *error_of(const struct slack_call *call, const struct outcome 
         [CHAT_REMOVED] = "message_not_found",
         [CHAT_NOT_YOURS] = "cant_update_message",
         [CHAT_EDITS_FULL] = "edit_window_closed",
+        [CHAT_NOT_STREAMING] = "message_not_in_streaming_state",
         [CHAT_REACTION_INVALID] = "invalid_name",
         [CHAT_REACTIONS_FULL] = "too_many_reactions",
         [CHAT_THREAD_FULL] = "cannot_reply_to_message",
@@ -122,7 +123,8 @@ static const char *error_of(const struct slack_call *call, const struct outcome 
     if (outcome->status == 500 || outcome->status == OUTCOME_UNKNOWN) return "fatal_error";
     if (rejection == CHAT_NOT_YOURS && strcmp(call->method, "chat.delete") == 0)
         return "cant_delete_message";
-    if ((rejection == CHAT_NO_MESSAGE || rejection == CHAT_REMOVED) && call->post.parent != 0)
+    if ((rejection == CHAT_NO_MESSAGE || rejection == CHAT_REMOVED) && call->post.parent != 0 &&
+        call->post.replaced == 0)
         return "thread_not_found";
     return errors[rejection] != NULL ? errors[rejection] : "invalid_arguments";
 }

@@ -29,6 +29,7 @@ typedef void slack_method(struct slack_call *call);
 slack_method slack_post_message, slack_update, slack_delete, slack_permalink, slack_react;
 slack_method slack_open, slack_begin_upload, slack_complete_upload;
 slack_method slack_user_info, slack_list_rooms, slack_room_info, slack_history, slack_replies;
+slack_method slack_start_stream, slack_append_stream, slack_stop_stream;
 slack_method slack_list_users, slack_list_members, slack_set_status;
 
 struct slack_call *call_new(struct request_context *ctx, const struct http_request *request);
@@ -53,6 +54,11 @@ bool call_find_room(struct slack_call *call, const char *name, bool is_old);
 bool call_find_message(struct slack_call *call, const char *name, uint64_t *number);
 /* For a new message: sets post.room, and with `thread_ts` post.parent and post.is_broadcast. */
 bool call_find_place(struct slack_call *call, const char *name);
+
+/* Ends a struct slack_call that has sent a new message, and tells its ts. Fits `done` of post_send. */
+void call_end_posted(void *call, const struct outcome *outcome);
+/* Adds "channel", and begins the member "message" with what the client has sent. */
+void call_begin_message(struct slack_call *call);
 
 /* Adds the id of post.room. A plain token gets its key, or the id from Slack that it has used. */
 void call_add_room(struct slack_call *call, const char *name);

@@ -21,8 +21,7 @@ static bool take_text(struct slack_call *call)
            call_fail(call, "no_text", "The message needs 'text', 'blocks' or 'attachments'.");
 }
 
-/* Begins the member "message", with what the client has sent. */
-static void begin_message(struct slack_call *call)
+void call_begin_message(struct slack_call *call)
 {
     struct buf *answer = call->answer;
     struct slack_writer writer = call_writer(call);
@@ -37,7 +36,7 @@ static void begin_message(struct slack_call *call)
 
 static void respond_posted(struct slack_call *call, int64_t ts_us)
 {
-    begin_message(call);
+    call_begin_message(call);
     if (call->post.parent != 0)
         json_add_text(call->answer, "thread_ts", call_text(call, "thread_ts"));
     slack_write_ts(call->answer, "ts", ts_us);
@@ -57,7 +56,7 @@ static void on_stored(void *owner, int status)
         call_fail(call, "internal_error", "The message was sent, but its ts is not known.");
 }
 
-static void on_posted(void *owner, const struct outcome *outcome)
+void call_end_posted(void *owner, const struct outcome *outcome)
 {
     struct slack_call *call = owner;
     call->number = outcome->number;
@@ -72,7 +71,7 @@ static void on_posted(void *owner, const struct outcome *outcome)
 void slack_post_message(struct slack_call *call)
 {
     if (call_find_place(call, "channel") && take_text(call))
-        post_send(&call->post, on_posted, call);
+        post_send(&call->post, call_end_posted, call);
 }
 
 /* ---- conversations.open and assistant.threads.setStatus ---- */
@@ -114,7 +113,7 @@ static void replace(struct slack_call *call)
 void slack_update(struct slack_call *call)
 {
     if (!call_catch_up(call) || !find(call, "ts") || !take_text(call)) return;
-    begin_message(call);
+    call_begin_message(call);
     buf_add_char(call->answer, '}');
     json_add_text(call->answer, "text", call_text(call, "text"));
     replace(call);

@@ -9,6 +9,7 @@
 #include "base/repair.h"
 #include "base/text.h"
 #include "chat/markup/groups.h"
+#include "chat/streaming.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
@@ -54,15 +55,44 @@ void post_count_refusal(const struct post *post, const char *cause)
 
 /* ---- stored messages ---- */
 
-bool post_read(const struct post *post, uint64_t number, struct event *head)
+/* `changes` may be NULL. */
+static bool read_message(const struct post *post, uint64_t number, struct event *head,
+                         struct buf *changes)
 {
     struct web_thread *thread = post->thread;
     if (number == 0 || event_reader_begin(thread->reader, NULL) != 0) return false;
     struct room_access *room = web_thread_room(thread, &post->bot, buf_slice(&post->room));
     bool is_found = room != NULL && event_reader_one(thread->reader, room, number, head, NULL) == 0;
+    if (is_found && changes != NULL) buf_add(changes, head->changes);
     room_access_unref(room);
     event_reader_end(thread->reader);
     return is_found;
+}
+
+bool post_read(const struct post *post, uint64_t number, struct event *head)
+{
+    return read_message(post, number, head, NULL);
+}
+
+bool post_read_changes(const struct post *post, uint64_t number, struct event *head,
+                       struct changes *changes, struct buf *copy)
+{
+    buf_reset(copy);
+    return read_message(post, number, head, copy) && !head->is_erased &&
+           changes_read(changes, buf_slice(copy)) && !changes->is_removed;
+}
+
+/* An id cannot be used again, so a removed message keeps its place. */
+uint64_t post_find_part(const struct post *post, struct command_id first_id, uint32_t *place,
+                        struct command_id *id)
+{
+    for (struct event head;; ++*place) {
+        little_store(first_id.bytes, *place, sizeof *place);
+        command_id_own(id, &first_id, &post->bot.id, buf_slice(&post->room));
+        uint64_t number = post->replaced == 0 ? 0 : history_with_id(post->thread, id);
+        if (!post_read(post, number, &head)) return 0;
+        if (!head.is_erased) return number;
+    }
 }
 
 /* ---- the text ---- */
@@ -151,10 +181,9 @@ void post_add_words(struct post *post, struct slice words, unsigned syntax)
 
 static void send_next(void *owner);
 
-/* A text that has begun waits for the rate limit, because the tool would repeat all of it. */
-static bool may_wait(const struct post *post, const struct outcome *outcome)
+bool post_may_wait(const struct post *post, const struct outcome *outcome)
 {
-    return outcome->rejection == CHAT_TOO_FAST && post->place > 0 && !post->thread->is_draining &&
+    return outcome->rejection == CHAT_TOO_FAST && !post->thread->is_draining &&
            clock_ms() + outcome->wait_ms < post->deadline_ms;
 }
 
@@ -166,27 +195,27 @@ static bool may_drop_file(const struct post *post, const struct outcome *outcome
             outcome->status == 503);
 }
 
-static void keep_first(struct post *post, const struct command *command,
-                       const struct outcome *outcome)
+static void pass_part(struct post *post)
 {
-    struct event head;
-    post->first = *outcome;
-    post->first_id = command->id;
-    if (!post_read(post, post->replaced, &head)) return;
-    post->first_id = head.id;
-    post->parent = head.thread;
-    post->is_broadcast = head.is_broadcast;
+    post->place++;
+    post->begun = 0;
+    post->unsent = post->after;
+    buf_reset(&post->files);
 }
 
 static void on_outcome(void *owner, const struct command *command, const struct outcome *outcome)
 {
     struct post *post = owner;
-    if (outcome->status == 0) {
-        if (post->place++ == 0) keep_first(post, command, outcome);
-        buf_reset(&post->files);
-        post->unsent = post->after;
+    if (outcome->status == 0 && command_begins_stream(command)) {
+        post->begun = outcome->number;
         send_next(post);
-    } else if (may_wait(post, outcome)) {
+    } else if (outcome->status == 0) {
+        if (post->place == 0) post->first = *outcome;
+        if (post->place == 0 && post->replaced == 0) post->first_id = command->id;
+        pass_part(post);
+        send_next(post);
+    } else if ((post->place > 0 || post->ends_stream) && post_may_wait(post, outcome)) {
+        /* A text that has begun waits, because the tool would repeat all of it. */
         background_later(post->thread->background, outcome->wait_ms, send_next, post);
     } else if (may_drop_file(post, outcome)) {
         buf_reset(&post->files);
@@ -201,18 +230,26 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     }
 }
 
-/* Makes the id of a later message. Returns the number of the stored one that has it, or 0. An id
- * cannot be used again, so this skips the places of removed messages. */
-static uint64_t find_later(struct post *post, struct command_id *id)
+/* Is it an edit that would store one of the bot's own texts again? */
+static bool changes_nothing(const struct post *post, const struct command *command)
 {
-    struct command_id seed = post->first_id;
-    for (struct event head;; post->place++) {
-        little_store(seed.bytes, post->place, sizeof post->place);
-        command_id_own(id, &seed, &post->bot.id, buf_slice(&post->room));
-        uint64_t number = post->replaced == 0 ? 0 : history_with_id(post->thread, id);
-        if (!post_read(post, number, &head)) return 0;
-        if (!head.is_erased) return number;
-    }
+    struct event head;
+    struct changes changes;
+    LOCAL_BUF(copy, CHANGES_BYTES_MAX);
+    return command->text.len > 0 &&
+           post_read_changes(post, command->about, &head, &changes, &copy) &&
+           sender_id_equal(&head.sender_id, &post->bot.id) && changes.is_edited &&
+           !is_unfinished(&head, &changes) && slice_equal(changes.text, command->text);
+}
+
+/* Sets the command's text to the next part, and `about` to the message that has that place. */
+static void find_next(struct post *post, struct command *command)
+{
+    post->after = post->unsent;
+    command->text = split_next(&post->after, post->thread->config->chat.message_max, &post->part);
+    command->about = post->place == 0 ? post->replaced : post->begun;
+    if (post->place > 0 && command->about == 0)
+        command->about = post_find_part(post, post->first_id, &post->place, &command->id);
 }
 
 static void send_next(void *owner)
@@ -220,14 +257,18 @@ static void send_next(void *owner)
     struct post *post = owner;
     struct submission submission = {.on_outcome = on_outcome, .owner = post};
     struct command *command = &submission.command;
-    post->after = post->unsent;
     command->room = buf_slice(&post->room);
-    command->text = split_next(&post->after, post->thread->config->chat.message_max, &post->part);
-    command->about = post->place == 0 ? post->replaced : find_later(post, &command->id);
+    /* While a long text grows by updates, only its last part changes. */
+    for (find_next(post, command);
+         (post->ends_stream || post->after.rest.len > 0) && changes_nothing(post, command);
+         find_next(post, command))
+        pass_part(post);
     if (command->about != 0) {
         command->kind = command->text.len > 0 ? EVENT_MESSAGE_EDITED : EVENT_MESSAGE_REMOVED;
     } else if (command->text.len > 0 || post->files.len > 0) {
         submission.has_id = post->place > 0;
+        submission.may_be_empty = post->ends_stream;
+        if (post->ends_stream) command->text.len = 0;
         command->files = buf_slice(&post->files);
         command->thread = post->parent;
         command->is_broadcast = post->is_broadcast;
@@ -252,7 +293,9 @@ static void on_uploaded(void *owner, const struct file_info *file)
 
 static void send_first(struct post *post)
 {
-    if (post->json.len > 0)
+    if (post->send != NULL)
+        post->send(post->owner);
+    else if (post->json.len > 0)
         upload_bytes(post->thread, &post->bot, slice_of("webhook.json"), buf_slice(&post->json),
                      on_uploaded, post);
     else
@@ -271,8 +314,14 @@ static void on_opened(const struct task *task)
 /* Short texts are always sent: COMMANDS_WAITING_MAX limits their memory. */
 void post_send(struct post *post, void (*done)(void *, const struct outcome *), void *owner)
 {
+    struct event head;
     post->done = done;
     post->owner = owner;
+    if (post_read(post, post->replaced, &head)) {
+        post->first_id = head.id;
+        post->parent = head.thread;
+        post->is_broadcast = head.is_broadcast;
+    }
     if (post->text.len > CHAT_TEXT_MAX || post->json.len > 0)
         post->held = post->text.len + post->json.len;
     post->thread->hooks_held += post->held;

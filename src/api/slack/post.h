@@ -6,6 +6,7 @@
  */
 #pragma once
 #include "api/context.h"
+#include "chat/changes.h"
 #include "chat/outcome.h"
 #include "chat/split.h"
 #include "chat/ts.h"
@@ -31,6 +32,9 @@ struct post {
     bool is_broadcast;           /* the replies also go to the room */
     bool may_leave_thread;       /* if the thread takes no reply, the text goes to the room */
     uint64_t replaced; /* number of a first message to update, or 0. Without a text it is removed */
+    bool ends_stream;  /* `replaced` is streamed, so further messages must begin like it */
+    /* NULL, or sends the text in another way, once the room exists. It gets `owner`. */
+    void (*send)(void *owner);
     struct foreign_event event; /* from a webhook's headers; read only by post_add */
     /* Empty, or the long JSON that `text` shows. It is sent as a file, with an excerpt of the text.
      * If the chat does not take the file, the whole text is sent instead. */
@@ -42,6 +46,7 @@ struct post {
     struct buf excerpt;         /* empty unless `json` is being sent as a file */
     struct outcome first;       /* of the first message */
     struct command_id first_id;
+    uint64_t begun;       /* number of the empty message that gets the next part, or 0 */
     uint32_t place;       /* of the message on its way; 0 = the first */
     unsigned lookups;     /* ids in the text that were looked up */
     unsigned names;       /* names in attachments that were compared with the groups */
@@ -55,6 +60,15 @@ void post_init(struct post *post, const struct request_context *ctx);
 void post_close(struct post *post);
 /* Reads a stored message of the room. Its slices are invalid. Returns false if it is missing. */
 bool post_read(const struct post *post, uint64_t number, struct event *head);
+/* The same with its changes, which are valid until `copy` changes. Returns false for a removed
+ * message, too. */
+bool post_read_changes(const struct post *post, uint64_t number, struct event *head,
+                       struct changes *changes, struct buf *copy);
+/* Makes the id of the first part from `*place` on that was not removed, and sets `*place` to that
+ * part's. Place 0 is the first message, which has `first_id`. Returns the number of the stored
+ * message with that id, or 0. */
+uint64_t post_find_part(const struct post *post, struct command_id first_id, uint32_t *place,
+                        struct command_id *id);
 /* Appends the payload's text, after the name that the tool gives itself. Returns true if the
  * payload has no text, and its JSON is too long for one message. */
 bool post_add(struct post *post, const struct json *payload);
@@ -63,5 +77,7 @@ void post_add_words(struct post *post, struct slice words, unsigned syntax);
 /* Calls `done`, now or later: with the first message's outcome if all were accepted, otherwise
  * with that of the message that failed. */
 void post_send(struct post *post, void (*done)(void *, const struct outcome *), void *owner);
+/* Is this a rejection by the rate limit, for which the post still has time to wait? */
+bool post_may_wait(const struct post *post, const struct outcome *outcome);
 /* Counts a refusal for `livetea webhooks` and the metrics. `cause` is a string constant. */
 void post_count_refusal(const struct post *post, const char *cause);

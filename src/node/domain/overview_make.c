@@ -5,9 +5,9 @@
 
 #include "base/ascii.h"
 #include "base/text.h"
-#include "chat/changes.h"
 #include "chat/file_names.h"
 #include "chat/parting.h"
+#include "chat/streaming.h"
 #include "cluster/health/quorum.h"
 #include "node/health.h"
 #include "pages/markup.h"
@@ -43,6 +43,7 @@ static void fill_room(struct overview_room *out, const struct chat_room *room,
     if (room->last_changes != NULL) last.changes = shared_slice(room->last_changes);
     if (!changes_read(&changes, last.changes)) return;
     out->last_is_line = is_line(&last, &changes);
+    out->last_finished = finished_by(&last, &changes);
     struct wording wording = changes_wording(&changes, &last);
     out->text_len = excerpt(out->text, sizeof out->text, wording.text);
     LOCAL_BUF(preview, PREVIEW_MAX);

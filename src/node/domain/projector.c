@@ -12,6 +12,7 @@
 #include "projections/audit.h"
 #include "projections/checkpoint.h"
 #include "projections/replay.h"
+#include "store/streamed.h"
 #include "store/wipe.h"
 
 enum {
@@ -87,10 +88,12 @@ static bool on_event(void *owner, const struct event *event, struct slice bytes)
     if (event->number > projector->known && audit_has(&projector->step.projections, event) &&
         clock_wall_ms() - event->at_ms < DAY_IN_MS)
         log_entry(stepping, event->number);
-    if (event->number > projector->known &&
-        projections_may_notify(&projector->step.projections, event) &&
-        clock_wall_ms() - event->at_ms < FRESH_MS)
-        msg->events[msg->count++] = shared_copy(bytes);
+    if (event->number <= projector->known || clock_wall_ms() - event->at_ms >= FRESH_MS)
+        return true;
+    struct event answer;
+    if (streamed_announce(stepping->reader, event, &answer) == ANNOUNCES_ANSWER) event = &answer;
+    if (projections_may_notify(&projector->step.projections, event))
+        msg->events[msg->count++] = event == &answer ? event_encode(event) : shared_copy(bytes);
     return msg->count < STEP_NOTICES;
 }
 
@@ -208,7 +211,7 @@ static bool must_save(const struct projector *projector)
 static bool is_plain(const struct projections *projections, const struct event *event)
 {
     return is_message(event) && event->thread == 0 && event->about == 0 && event->files.len == 0 &&
-           event->mentions.len == 0 && !names_has_sign(event->body) &&
+           !is_streamed(event) && event->mentions.len == 0 && !names_has_sign(event->body) &&
            !(room_is_private(event->room) && projections_may_notify(projections, event));
 }
 

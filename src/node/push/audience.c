@@ -173,6 +173,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
     const struct follower *followers = (const void *)audience->followers.at;
     size_t count = audience->followers.len / sizeof *followers;
     struct push push = {.number = message->number, .is_mention = true};
+    if (message->kind == EVENT_MESSAGE_EDITED) push.number = message->about;
     push.room = room_id_of(message->room);
     push.is_reminder = message->kind == EVENT_LATER_DUE;
     bool mentions = projections_may_notify(&audience->view->projections, message);
@@ -182,7 +183,7 @@ void audience_add(struct audience *audience, const struct event *message, struct
         if (inbox_concerns(reader, message))
             add_devices(audience, reader->account, push, message, sender);
     }
-    if (push.is_reminder || is_only_in_thread(message)) return;
+    if (!is_message(message) || is_only_in_thread(message)) return;
     push.is_mention = false;
     for (size_t i = sorted_place(&push.room, followers, count, sizeof *followers, id_compare);
          i < count && id_compare(&followers[i].room, &push.room) == 0; i++) {

@@ -48,7 +48,8 @@ void audience_close(struct audience *audience);
 
 /* Brings the lists up to date with the view. */
 void audience_update(struct audience *audience);
-/* Adds the pushes for this message or later_due. Call it within a transaction of the reader. */
+/* Adds the pushes for this message or later_due, or for the new mentions of this edit. Call it
+ * within a transaction of the reader. */
 void audience_add(struct audience *audience, const struct event *message, struct sender *sender);
 /* Adds a test. Returns false if there is no such subscription, or its service is not listed. */
 bool audience_add_test(struct audience *audience, const struct push *push, struct sender *sender);

@@ -8,6 +8,7 @@
 #include "node/push/audience.h"
 #include "node/worker/web_thread.h"
 #include "store/read_all.h"
+#include "store/streamed.h"
 
 enum {
     PUSH_NICE = 10, /* messages come first; with 19, requests time out on a busy machine */
@@ -81,13 +82,25 @@ static void tell(struct push_thread *thread)
 
 /* ---- the history ---- */
 
+/* Returns false if the event notifies nobody. The edit that finishes a stream stands for its
+ * message, or for the mentions in it. */
+static bool find_news(struct event_reader *reader, struct event *event)
+{
+    struct event answer;
+    enum announcement announcement = streamed_announce(reader, event, &answer);
+    if (announcement == ANNOUNCES_ANSWER) *event = answer;
+    if (announcement == ANNOUNCES_REST) event->thread = answer.thread;
+    if (announcement != ANNOUNCES_NOTHING) return true;
+    return (is_message(event) || event->kind == EVENT_LATER_DUE) && !event->is_erased &&
+           !is_streamed(event);
+}
+
 static bool on_row(void *owner, uint64_t number, struct slice bytes)
 {
     struct push_thread *thread = owner;
     struct event event;
     if (number > thread->view->projections.number) return false;
-    if (event_decode(&event, bytes, NULL) == 0 &&
-        (is_message(&event) || event.kind == EVENT_LATER_DUE) && !event.is_erased) {
+    if (event_decode(&event, bytes, NULL) == 0 && find_news(thread->audience.reader, &event)) {
         int64_t age_ms = clock_wall_ms() - event.at_ms, delay_ms = thread->config->push.delay_ms;
         /* After a wrong clock, events may have times far ahead. Those do not wait. */
         if (is_message(&event) && age_ms < delay_ms && age_ms > -delay_ms) return false;

@@ -5,8 +5,8 @@
 #include "base/clock.h"
 #include "base/hash_table.h"
 #include "base/mem.h"
-#include "chat/changes.h"
 #include "chat/markup/people.h"
+#include "chat/streaming.h"
 #include "pages/bodies.h"
 #include "pages/lists.h"
 #include "pages/notes.h"
@@ -66,6 +66,7 @@ struct rooms {
     struct lists *lists;  /* of the newest overview; NULL = none yet */
     struct room *to_list; /* the next one that gets them; NULL = all have them */
     bool lists_again;     /* newer ones came meanwhile, so begin again after the last room */
+    int64_t swept_ms;     /* wall clock of the last rooms_sweep */
     struct buf scratch;
 };
 
@@ -503,7 +504,7 @@ static void room_change(struct room *room, const struct event *event)
     recent_change(&room->recent, event);
     changed->since = event->number;
     changed->is_removed |= event->kind == EVENT_MESSAGE_REMOVED;
-    changed->has_new_text |= changed->is_removed || event->kind == EVENT_MESSAGE_EDITED;
+    changed->has_new_text |= changed->is_removed || is_edit_kind(event->kind);
 }
 
 /* A new reply need not wait for the store, because rooms_read finds it in the cache. */
@@ -772,6 +773,22 @@ static void close_room(struct rooms *rooms, struct room *room)
     free_room(rooms, room);
 }
 
+/* Streams that have been quiet for too long since the last sweep must stop looking busy. */
+static void change_abandoned(struct room *room, int64_t swept_ms, int64_t now_ms)
+{
+    for (size_t i = 0; i < room->recent.count; i++) {
+        const struct event *message = &recent_at(&room->recent, i)->event;
+        struct changes changes;
+        if (!is_streamed(message) || !changes_read(&changes, message->changes) ||
+            !is_unfinished(message, &changes))
+            continue;
+        int64_t idle_at_ms = stream_moved_ms(message, &changes) + STREAM_IDLE_MS;
+        if (idle_at_ms <= swept_ms || idle_at_ms > now_ms) continue;
+        bodies_forget(&room->bodies, message);
+        (void)changed_of(room, message->number);
+    }
+}
+
 void rooms_sweep(struct rooms *rooms)
 {
     struct room *room, *next;
@@ -782,6 +799,7 @@ void rooms_sweep(struct rooms *rooms)
         DL_FOREACH(room->topics, topic)
             if (room_shared_next_day(topic->topic.shared, wall_ms))
                 topic_stream_changed(&topic->topic);
+        change_abandoned(room, rooms->swept_ms, wall_ms);
         if (room->changed_count > 0) mark(rooms, room);
         if (!room->is_idle || room->is_dirty) continue;
         /* An empty room is closed at once: it costs nothing to open again, and anybody can open
@@ -789,6 +807,7 @@ void rooms_sweep(struct rooms *rooms)
         if (room->recent.count > 0 && room->idle_since_ms + LINGER_MS > now_ms) continue;
         close_room(rooms, room);
     }
+    rooms->swept_ms = wall_ms;
 }
 
 void rooms_trim(struct rooms *rooms)

@@ -568,11 +568,13 @@ static struct command complete(const struct principal *principal, const struct r
     return command;
 }
 
-static enum chat_rejection admit(const struct principal *principal, const struct command *command)
+static enum chat_rejection admit(const struct principal *principal, const struct command *command,
+                                 bool may_be_empty)
 {
     if (principal->name_len == 0 && principal->kind != PRINCIPAL_ACCOUNT) return CHAT_NAME_INVALID;
     enum chat_rejection rejection = may_send(principal, command);
-    return rejection == CHAT_ACCEPTED ? check(*command) : rejection;
+    if (rejection != CHAT_ACCEPTED) return rejection;
+    return command_begins_stream(command) && !may_be_empty ? CHAT_TEXT_EMPTY : check(*command);
 }
 
 void submit(struct web_thread *thread, const struct principal *principal, const struct conn *from,
@@ -586,7 +588,7 @@ void submit(struct web_thread *thread, const struct principal *principal, const 
     bool lacks_room = command.room.len == 0 && !is_roomless_kind(command.kind);
     if (rejection == CHAT_ACCEPTED)
         rejection = lacks_room ? room_access_refusal(thread->accounts, submission->command.room)
-                               : admit(principal, &command);
+                               : admit(principal, &command, submission->may_be_empty);
     struct command_msg *msg = command_msg_new(thread, &command);
     room_access_unref(room);
     msg->principal = *principal;

@@ -1,0 +1,42 @@
+/* A streamed message: one that a bot writes while people watch.
+ *
+ * It begins as a message without a text or files. Each text_appended adds a piece, and stores only
+ * that piece. Pieces are not published, and have no mentions. The first message_edited finishes the
+ * message with its whole text, and only that event notifies people (store/streamed.h).
+ *
+ * Nothing ends a stream that its bot abandons. It keeps its pieces, and pages go by its age. Pure.
+ */
+#pragma once
+#include "chat/changes.h"
+
+enum {
+    PIECES_MAX = EDITS_MAX - 100, /* of one message, which can then still be edited */
+    STREAM_IDLE_MS = 60 * 1000    /* after this time without a piece, it looks abandoned */
+};
+
+static inline bool is_unfinished(const struct event *message, const struct changes *changes)
+{
+    return is_streamed(message) && !changes->is_removed &&
+           changes->edits_count == changes->pieces_count;
+}
+
+/* The number of the event that completed the message: its own, or that of the edit that finished
+ * it. Returns 0 while it is unfinished. */
+static inline uint64_t finished_by(const struct event *message, const struct changes *changes)
+{
+    if (!is_streamed(message) || changes->is_removed) return message->number;
+    return is_unfinished(message, changes) ? 0 : changes_edit(changes, changes->pieces_count);
+}
+
+/* Has its text changed since it was complete? */
+static inline bool is_edited_later(const struct event *message, const struct changes *changes)
+{
+    return changes->is_edited &&
+           (!is_streamed(message) || changes->edits_count > changes->pieces_count + 1);
+}
+
+/* When the message last changed its text, or else when it was sent. */
+static inline int64_t stream_moved_ms(const struct event *message, const struct changes *changes)
+{
+    return changes->is_edited ? changes->edited_at_ms : message->at_ms;
+}

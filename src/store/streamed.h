@@ -1,0 +1,23 @@
+/* Reads what belongs to a streamed message (chat/streaming.h). Call these within a transaction. */
+#pragma once
+#include "chat/streaming.h"
+#include "store/event_store.h"
+
+/* Appends the pieces of a message that the caller has read, from the place `first` on. Returns 0,
+ * or an error if one of them is damaged. */
+int streamed_add_pieces(struct buf *out, struct event_reader *reader, const struct changes *changes,
+                        uint32_t first);
+
+/* Is this piece the newest change of its message's text? Then `text` is set to all of that text. */
+bool streamed_text_at(struct event_reader *reader, const struct event *piece, struct slice *text);
+
+enum announcement {
+    ANNOUNCES_NOTHING, /* the event finishes no stream */
+    ANNOUNCES_ANSWER,
+    ANNOUNCES_REST /* another part of a long answer, which only its mentions make worth a notice */
+};
+
+/* If the event finishes a stream, sets `answer` to the message as if it had been sent just then,
+ * with that text. */
+enum announcement streamed_announce(struct event_reader *reader, const struct event *event,
+                                    struct event *answer);

@@ -1,0 +1,312 @@
+// Streamed answers on three nodes: chat.startStream, chat.appendStream and chat.stopStream. Each
+// call goes to the next node.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { filesWith, verified } from '../../lib/erasure.mjs';
+import { postJson } from '../../lib/http.mjs';
+import { Site } from '../../lib/import_site.mjs';
+import { NodeClock } from '../../lib/node_clock.mjs';
+import { PushService, pushArgs } from '../../lib/push_service.mjs';
+import { numberOf, openPage, subscribe } from '../../lib/subscribers.mjs';
+import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(120_000) };
+const clock = new NodeClock();
+let cluster, service, kari, bot, otherBot;
+let turn = 0;
+
+const next = () => cluster.up[turn++ % cluster.up.length];
+
+/* Repeats the call while a node asks for that, as Slack's libraries do. */
+const tryCall = (method, fields, token = bot) =>
+  until(`${method} is answered`, async () => {
+    const headers = { authorization: `Bearer ${token}` };
+    const { status, text } = await postJson(`${next().url}/api/${method}`, fields, headers);
+    return status === 200 && JSON.parse(text);
+  });
+
+async function call(...question) {
+  const answer = await tryCall(...question);
+  assert.equal(answer.ok, true, JSON.stringify(answer));
+  return answer;
+}
+
+async function start(channel, more, token) {
+  const { ts, channel: id } = await call('chat.startStream', { channel, ...more }, token);
+  const place = { channel: id, ts };
+  return {
+    place,
+    append: text => call('chat.appendStream', { ...place, markdown_text: text }, token),
+    stop: fields => call('chat.stopStream', { ...place, ...fields }, token),
+  };
+}
+
+async function newRoom(name) {
+  await must(cluster.up[0], 'POST /api/rooms', kari, { name });
+  return name;
+}
+
+async function messagesOf(room) {
+  await cluster.level();
+  return (await must(cluster.up[0], `GET /api/rooms/${room}/messages?limit=100`, kari)).messages;
+}
+
+const textsOf = async room => (await messagesOf(room)).map(message => message.text);
+
+function piecesOf(text, size) {
+  const characters = [...text];
+  return Array.from({ length: Math.ceil(characters.length / size) }, (_, place) =>
+    characters.slice(place * size, (place + 1) * size).join(''),
+  );
+}
+
+/* Markdown as a model writes it. Its marks, code and tables span pieces and messages. */
+function answerOf(length) {
+  let text = '';
+  for (let step = 1; text.length < length; step++)
+    text += `## Step ${step}
+
+Steep **the leaves ${step}** for \\*three\\* minutes &amp; ask @kari :tea: 茶 🍵
+
+| tea | minutes |
+|---|--:|
+| green ${step} | 2 |
+
+\`\`\`sh
+brew --cups ${step}  <pot>
+\`\`\`
+
+`;
+  return [...text].slice(0, length).join('');
+}
+
+before(async () => {
+  service = await PushService.start();
+  cluster = await startTeam({
+    nodes: 3,
+    options: [...pushArgs(service), '--push-delay', '1s'],
+    env: { ...clock.env, TEA_TEST_WIPE_AFTER_MS: '1000' },
+  });
+  kari = await addPerson(cluster, 'kari', { role: 'admin' });
+  bot = `xoxb-${(await operate(cluster, 'POST /api/bots', { name: 'helper' })).token}`;
+  otherBot = (await operate(cluster, 'POST /api/bots', { name: 'other' })).token;
+  await cluster.level();
+}, limit);
+
+after(async () => {
+  await service.stop();
+  await cluster?.down();
+}, limit);
+
+test('pieces show as they come, and the end converts them', limit, async () => {
+  const room = await newRoom('watched');
+  const page = await new Guest(cluster.up[1]).signIn('kari').then(one => one.view(`/${room}`));
+  const stream = await start(room);
+  await until('the page shows that it begins', () => page.html.includes('writing…'));
+  for (const piece of ['# Hel', 'lo', '\n', 'ha', 'ha', ' ', '@kar']) await stream.append(piece);
+  await page.shown('haha');
+  const [begun] = await messagesOf(room);
+  assert.deepEqual([begun.text, begun.unfinished], ['# Hello\nhaha @kar', true]);
+  const chunks = [
+    { type: 'task_update', id: '1', title: 'Thinking', status: 'in_progress' },
+    { type: 'markdown_text', text: 'i' },
+  ];
+  await call('chat.appendStream', { ...stream.place, chunks });
+  assert.equal((await messagesOf(room))[0].mentions, undefined);
+
+  const blocks = [{ type: 'context', elements: [{ type: 'mrkdwn', text: 'By a model' }] }];
+  await stream.stop({ markdown_text: '!', blocks });
+  const [done] = await messagesOf(room);
+  assert.equal(done.text, '**Hello**\nhaha @kari!\nBy a model');
+  assert.deepEqual([done.unfinished, done.mentions[0].login], [undefined, 'kari']);
+  await page.shown('By a model');
+  assert.doesNotMatch(page.html, /class="edited"/);
+  const feed = await must(
+    cluster.up[0],
+    `GET /api/events?after=${done.number - 1}&kinds=all`,
+    kari,
+  );
+  assert.deepEqual(
+    feed.match(/"text":"[^"]*"/g),
+    ['', done.text].map(text => `"text":${JSON.stringify(text)}`),
+  );
+  await call('chat.update', { ...stream.place, text: 'Corrected' });
+  await until('the page shows the edit', () => page.html.includes('>edited<'));
+});
+
+test('wrong calls get their errors, and change nothing', limit, async () => {
+  const room = await newRoom('wrong');
+  const errorOf = async (method, fields, token) =>
+    (await tryCall(method, { markdown_text: 'more', ...fields }, token)).error;
+  const stream = await start(room, { markdown_text: 'mine' });
+  const { ts } = await call('chat.postMessage', { channel: room, text: 'posted' });
+  const { room: secret } = await must(next(), 'POST /api/rooms', kari, {
+    name: 's',
+    private: true,
+  });
+  assert.equal(await errorOf('chat.startStream', { channel: secret }), 'channel_not_found');
+  assert.equal(await errorOf('chat.startStream', { channel: room, chunks: 7 }), 'invalid_chunks');
+  for (const method of ['chat.appendStream', 'chat.stopStream']) {
+    assert.equal(await errorOf(method, stream.place, otherBot), 'message_not_owned_by_app');
+    assert.equal(await errorOf(method, { channel: room, ts: '1.000001' }), 'message_not_found');
+    assert.equal(await errorOf(method, { channel: room, ts }), 'message_not_in_streaming_state');
+  }
+  await stream.stop();
+  await stream.stop();
+  for (const method of ['chat.appendStream', 'chat.stopStream'])
+    assert.equal(await errorOf(method, stream.place), 'message_not_in_streaming_state');
+  const empty = await ask(next(), `POST /api/rooms/${room}/messages`, otherBot, { text: '' });
+  assert.match(`${empty.status} ${empty.text}`, /^422 .*"empty"/);
+  assert.deepEqual(await textsOf(room), ['mine', 'posted']);
+});
+
+test('people are notified once, with the finished answer', limit, async () => {
+  const [ola, ada] = [await addPerson(cluster, 'ola'), await addPerson(cluster, 'ada')];
+  const [phone, tablet] = [
+    await subscribe(cluster.up[0], ola, service),
+    await subscribe(cluster.up[0], ada, service),
+  ];
+  const room = await newRoom('asked');
+  await must(cluster.up[0], `PUT /api/rooms/${room}/members/ada`, ada);
+  await must(cluster.up[0], `PATCH /api/rooms/${room}`, ada, { notify: 'all' });
+  const noticesOf = async login => {
+    const { socket } = await openPage(await new Guest(cluster.up[2]).signIn(login), '/lobby');
+    await socket.ask('1', socket.nextRef(), 'say', 'follow', { rooms: [] });
+    const all = () => socket.frames.filter(frame => frame[3] === 'notice').map(frame => frame[4]);
+    // Like the page's script, this shows one notice for each message.
+    return () =>
+      all().filter(
+        (one, place) => all().findIndex(({ number }) => number === one.number) === place,
+      );
+  };
+  const [olas, adas] = [await noticesOf('ola'), await noticesOf('ada')];
+
+  const direct = await start('@ola');
+  const followed = await start(room, { markdown_text: 'Green ' });
+  for (const piece of ['Oolong ', 'word '.repeat(1000), 'word '.repeat(1000)])
+    await direct.append(piece);
+  // Notices and pushes keep their order, so those of the beginning would have come before these.
+  const mention = async text =>
+    (await must(next(), 'POST /api/rooms/lobby/messages', kari, { text: `@ola @ada ${text}` }))
+      .number;
+  const told = async number => {
+    for (const notices of [olas, adas])
+      await until('the notice has come', () => notices().some(one => one.number === number));
+    for (const device of [phone, tablet])
+      await until('the push has come', () => device.pushes.map(numberOf).includes(number));
+  };
+  await told(await mention('meanwhile'));
+  await direct.stop({ markdown_text: 'word '.repeat(1000) });
+  await followed.stop({ markdown_text: 'tea' });
+  await until('the followed room has notified', () => adas().length === 2);
+  await told(await mention('afterwards'));
+  await until('both answers are pushed', () => phone.pushes.length + tablet.pushes.length >= 6);
+
+  const answers = texts => texts.filter(text => !text.includes('@')).map(text => text.slice(0, 11));
+  const pushed = ({ pushes }) => pushes.map(push => push.payload.notification.body);
+  assert.deepEqual(answers(olas().map(notice => notice.text)), ['Oolong word']);
+  assert.deepEqual(answers(adas().map(notice => notice.text)), ['Green tea']);
+  assert.deepEqual(answers(pushed(phone)), ['Oolong word']);
+  assert.deepEqual(answers(pushed(tablet)), ['Green tea']);
+});
+
+test("200 pieces across a node's death equal the text in one piece", limit, async () => {
+  const [streamed, whole] = [await newRoom('streamed'), await newRoom('whole')];
+  const text = answerOf(12_000);
+  const stream = await start(streamed);
+  const leader = await cluster.leader();
+  for (const [place, piece] of piecesOf(text, 60).entries()) {
+    await stream.append(piece);
+    if (place !== 100) continue;
+    await leader.kill();
+    await cluster.leader();
+    await stream.append(piece); // as if the node had died before it answered
+  }
+  await stream.stop();
+  await leader.start().ready();
+  await call('chat.postMessage', { channel: whole, markdown_text: text });
+  assert.ok((await textsOf(whole)).length >= 3);
+  assert.deepEqual(await textsOf(streamed), await textsOf(whole));
+});
+
+test('ten times the length stores ten times the bytes at most', limit, async () => {
+  const site = await Site.open(null, cluster);
+  const bytesOf = async length => {
+    const room = await newRoom(`length-${length}`);
+    const stream = await start(room);
+    for (const piece of piecesOf(answerOf(length), 250)) await stream.append(piece);
+    await stream.stop();
+    return JSON.stringify((await site.read()).filter(event => event.room === room)).length;
+  };
+  const [short, long] = [await bytesOf(1200), await bytesOf(12_000)];
+  assert.ok(short > 2 * 1200 && long <= 10 * short, `${short} and ${long} bytes`);
+});
+
+test('updates of a growing text store only its last part again', limit, async () => {
+  const channel = await newRoom('updated');
+  const text = 'word '.repeat(900);
+  const { ts } = await call('chat.postMessage', { channel, text: 'word' });
+  await call('chat.update', { channel, ts, text });
+  const [first] = await messagesOf(channel);
+  await call('chat.update', { channel, ts, text: `${text}end` });
+  const parts = await messagesOf(channel);
+  assert.equal(parts[0].edited_at, first.edited_at);
+  assert.equal(parts.map(part => part.text).join(''), `${text}end`);
+});
+
+test('a removal, a purge and a deleted room erase the pieces', limit, async () => {
+  const [kept, doomed] = [await newRoom('kept'), await newRoom('doomed')];
+  const finished = await start(kept, { markdown_text: 'secret-one ' });
+  await finished.append(`${'word '.repeat(800)}secret-two`);
+  await finished.stop();
+  await call('chat.delete', finished.place);
+  await start(kept, { markdown_text: 'secret-three' }, otherBot);
+  await start(doomed, { markdown_text: 'secret-four' });
+  await operate(cluster, 'POST /api/senders/other/purge', { confirm: true });
+  assert.equal((await cluster.cli(['delete-room', doomed, '--yes'])).code, 0);
+  await until(
+    'no node has them',
+    () => cluster.up.every(node => filesWith(node, 'secret-').length === 0),
+    40_000,
+    500,
+  );
+  assert.deepEqual(await textsOf(kept), ['', '', '']);
+});
+
+test(
+  'an abandoned stream keeps its text, and stops looking busy',
+  { ...limit, skip: NodeClock.skip },
+  async () => {
+    const room = await newRoom('abandoned');
+    const stream = await start(room, { markdown_text: 'Half of a darjee' });
+    await stream.append('ling');
+    const guest = await new Guest(cluster.up[0]).signIn('kari');
+    const page = await guest.view(`/${room}`);
+    await page.shown('darjeeling');
+    assert.match(page.html, /writing…/);
+    clock.pass(2);
+    await until('the open page shows it', () => page.html.includes('>unfinished<'));
+    assert.doesNotMatch((await guest.open(`/${room}`)).html, /writing…/);
+    await verified(cluster.up[0]);
+    const { results } = await must(cluster.up[0], 'GET /api/search?q=half+darjeeling', kari);
+    assert.deepEqual(
+      results.map(found => found.text),
+      ['Half of a darjeeling'],
+    );
+
+    const site = await Site.open(null, cluster);
+    await site.cli('backup', site.at('streams.backup'));
+    await site.cli('export', site.at('streams.ndjson'));
+    for (const [command, file] of [
+      ['restore', 'streams.backup'],
+      ['import', 'streams.ndjson'],
+    ]) {
+      const made = site.run([command, site.at(file), '--data-dir', site.at(command)]);
+      assert.equal(made.status, 0, made.stderr);
+      assert.match(site.run(['verify', '--data-dir', site.at(command)]).stdout, /All is well/);
+    }
+    await stream.stop({ markdown_text: ' is still tea' });
+    assert.deepEqual(await textsOf(room), ['Half of a darjeeling is still tea']);
+  },
+);
