@@ -7,7 +7,7 @@ enum { CLEARS_ONE_IN = 5 };
 
 struct step {
     enum event_kind kind;
-    enum { PERSON, OPERATOR } sender;
+    enum { PERSON, OPERATOR, BOT } sender;
     /* "#" stands for the number of the named event, "$" for its seq, "@" for the person's id and
      * "*" for the round. NULL = the body is generated from the kind's fields. */
     const char *body;
@@ -15,9 +15,11 @@ struct step {
     enum event_kind named;
 };
 
-#define NAMES(kind) true, (kind)
-#define ALONE       false, EVENT_KINDS
-#define THUMB       "\xf0\x9f\x91\x8d"
+#define NAMES(kind)  true, (kind)
+#define ALONE        false, EVENT_KINDS
+#define STREAMER     "streamer-"
+#define NEW_STREAMER "bot 1 " STREAMER "*"
+#define THUMB        "\xf0\x9f\x91\x8d"
 
 static const struct step first_step = {EVENT_ACCOUNT_CREATED, OPERATOR, "member", ALONE};
 
@@ -73,6 +75,13 @@ static const struct step later_steps[] = {
     {EVENT_PURGE_BEGAN, OPERATOR, "@", ALONE},
     {EVENT_MESSAGE_REMOVED, PERSON, "", NAMES(EVENT_MESSAGE_SENT)},
     {EVENT_PURGE_ENDED, OPERATOR, "#", NAMES(EVENT_PURGE_BEGAN)},
+    {EVENT_ACCOUNT_CREATED, OPERATOR, NEW_STREAMER, ALONE},
+    {EVENT_MESSAGE_SENT, BOT, "", ALONE},
+    {EVENT_TEXT_APPENDED, BOT, "left unfinished", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_MESSAGE_SENT, BOT, "", ALONE},
+    {EVENT_TEXT_APPENDED, BOT, "to be ", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_TEXT_APPENDED, BOT, "fini", NAMES(EVENT_MESSAGE_SENT)},
+    {EVENT_MESSAGE_EDITED, BOT, "to be finished", NAMES(EVENT_MESSAGE_SENT)},
     {EVENT_MESSAGE_SENT, PERSON, "to be edited", ALONE},
     {EVENT_MESSAGE_EDITED, PERSON, "to expire", NAMES(EVENT_MESSAGE_SENT)},
     {EVENT_REACTION_CHANGED, PERSON, "+" THUMB, NAMES(EVENT_MESSAGE_SENT)},
@@ -203,9 +212,19 @@ struct command tour_command(const struct tour *tour, struct tour_stop stop, stru
         buf_printf(room, "tour-%u", stop.round);
         command.about = stop.named;
     }
+    /* `text` also keeps the bot's name. */
+    buf_printf(text, STREAMER "%u", stop.round);
+    size_t name_len = text->len;
     add_body(text, &step, stop);
+    struct slice bot = slice_first(buf_slice(text), name_len);
+    if (step.body != NULL && strcmp(step.body, NEW_STREAMER) == 0)
+        sender_id_of_bot(&command.account, bot);
+    if (step.sender == BOT) {
+        command.sender = bot;
+        sender_id_of_bot(&command.sender_id, bot);
+    }
     command.room = buf_slice(room);
-    command.text = buf_slice(text);
+    command.text = slice_skip(buf_slice(text), name_len);
     return command;
 }
 

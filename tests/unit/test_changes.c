@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "chat/changes.h"
 #include "chat/room.h"
+#include "chat/streaming.h"
 #include "projections/lines.h"
 #include "projections/replay.h"
 #include "store/about.h"
@@ -1152,6 +1152,39 @@ static void removing_a_placeholder_takes_the_line_of_the_real_sender(void **stat
     projections_close(&projections);
 }
 
+static void pieces_add_up_until_an_edit_finishes_the_message(void **state)
+{
+    (void)state;
+    static const struct {
+        enum event_kind kind;
+        uint64_t number;
+        const char *body, *text;
+        uint64_t finished_by;
+        bool is_edited_later;
+    } steps[] = {{EVENT_TEXT_APPENDED, 2, "ha", "ha", 0, false},
+                 {EVENT_TEXT_APPENDED, 3, "ha", "haha", 0, false},
+                 {EVENT_TEXT_APPENDED, 3, "ha", "haha", 0, false}, /* applied again */
+                 {EVENT_TEXT_APPENDED, 4, "", "haha", 0, false},
+                 {EVENT_MESSAGE_EDITED, 5, "Ha!", "Ha!", 5, false},
+                 {EVENT_TEXT_APPENDED, 4, "", "Ha!", 5, false},
+                 {EVENT_MESSAGE_EDITED, 6, "Oh", "Oh", 5, true}};
+    const struct event message = {.kind = EVENT_MESSAGE_SENT, .number = 1};
+    struct shared *value = shared_copy(slice_of(""));
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        struct event event = {
+            .kind = steps[i].kind, .number = steps[i].number, .body = slice_from(steps[i].body)};
+        struct shared *before = value;
+        struct changes changes;
+        value = changes_apply(shared_slice(before), &event);
+        shared_unref(before);
+        assert_true(changes_read(&changes, shared_slice(value)));
+        assert_true(slice_is(changes_text(&changes, &message), steps[i].text));
+        assert_int_equal(finished_by(&message, &changes), steps[i].finished_by);
+        assert_int_equal(is_edited_later(&message, &changes), steps[i].is_edited_later);
+    }
+    shared_unref(value);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -1190,6 +1223,7 @@ int main(void)
         STORE_TEST(a_cut_ends_threads_and_pins),
         STORE_TEST(a_copy_from_before_a_cut_has_the_pins_of_that_time),
         STORE_TEST(a_reply_that_comes_without_its_text_is_not_listed),
+        cmocka_unit_test(pieces_add_up_until_an_edit_finishes_the_message),
         cmocka_unit_test(removing_a_placeholder_takes_the_line_of_the_real_sender),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

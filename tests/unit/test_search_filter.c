@@ -354,6 +354,31 @@ static void a_search_with_dates_reads_only_those_dates_and_later_edits(void **st
     search_filter_free(filter);
 }
 
+static void a_word_in_two_pieces_and_two_blocks_is_found(void **state)
+{
+    struct fixture *fixture = *state;
+    struct search_filter *filter = search_filter_new(GROUP_BYTES);
+    struct search search;
+    begin_team(fixture);
+    struct command piece = {.kind = EVENT_TEXT_APPENDED,
+                            .about = must_act(fixture, KARI, EVENT_MESSAGE_SENT, KARI, "first")};
+    for (size_t block = 0; block < 2; block++) {
+        piece.text = slice_from(block == 0 ? "darjee" : "ling");
+        send(fixture, piece);
+        fill_block(fixture, "tea", "kettle");
+    }
+    build_all(fixture, filter);
+    struct event_reader *reader = begin_reading(fixture);
+    assert_int_equal(search_parse(&search, slice_of("darjeeling"), NULL), 0);
+    search.accounts = fixture->chat.accounts;
+    struct found found =
+        find(reader, (struct finding){.search = &search, .filter = filter, .limit = 2});
+    assert_int_equal(found.numbers[0], piece.about);
+    assert_int_equal(found.numbers[1], 0);
+    event_reader_close(reader);
+    search_filter_free(filter);
+}
+
 /* The search keeps only the beginning of a word that folding makes much longer. */
 static void a_word_that_is_cut_is_still_found(void **state)
 {
@@ -428,6 +453,7 @@ int main(void)
         STORE_TEST(removed_and_deleted_texts_make_no_search_read_more),
         STORE_TEST(a_search_with_dates_reads_only_those_dates_and_later_edits),
         STORE_TEST(a_word_that_is_cut_is_still_found),
+        STORE_TEST(a_word_in_two_pieces_and_two_blocks_is_found),
         STORE_TEST(the_oldest_blocks_lose_their_filter_at_the_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
