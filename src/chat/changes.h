@@ -44,7 +44,7 @@ struct changes { /* the slices point into the value */
     struct slice mentions; /* of that text (mentions.h) */
     uint32_t edits_count;
     const char *edits;     /* numbers of the edits' events, 8 bytes each */
-    uint32_t pieces_count; /* so many of the first edits have appended a piece (streaming.h) */
+    uint32_t pieces_count; /* the number of edits that are pieces (streaming.h); they come first */
     size_t reactions_count;
     struct reaction reactions[REACTIONS_MAX];
     uint32_t replies_count; /* without removed ones. A removed message keeps its thread */
@@ -79,7 +79,8 @@ bool reaction_is_by(const struct reaction *reaction, const struct sender_id *sen
  * variation selectors, which some keyboards add and others do not. */
 const struct reaction *changes_find_reaction(const struct changes *changes, struct slice emoji);
 
-/* Can the message take this edit, piece or reaction, in command->format? Sets command->changes_left. */
+/* Can the message take this edit, piece or reaction, in command->format? Sets
+ * command->changes_left. */
 bool changes_take(const struct changes *changes, struct command *command);
 
 /* Does this event show that the message `about` was removed? An erased edit does, too: only a

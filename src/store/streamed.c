@@ -4,7 +4,7 @@
 
 enum {
     TOGETHER_MS = 5000, /* answers of one conversation that end within this time notify once */
-    NEIGHBOURS_MAX = 50 /* earlier messages among which such an answer is looked for */
+    NEIGHBOURS_MAX = 50 /* earlier messages that are searched for such an answer */
 };
 
 int streamed_add_pieces(struct buf *out, struct event_reader *reader, const struct changes *changes,

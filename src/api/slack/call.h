@@ -55,7 +55,7 @@ bool call_find_message(struct slack_call *call, const char *name, uint64_t *numb
 /* For a new message: sets post.room, and with `thread_ts` post.parent and post.is_broadcast. */
 bool call_find_place(struct slack_call *call, const char *name);
 
-/* Ends a struct slack_call that has sent a new message, and tells its ts. Fits `done` of post_send. */
+/* Like call_end, for a call that has sent a new message. The response has its ts. */
 void call_end_posted(void *call, const struct outcome *outcome);
 /* Adds "channel", and begins the member "message" with what the client has sent. */
 void call_begin_message(struct slack_call *call);
