@@ -151,17 +151,37 @@ static void add_name(struct post *post, struct slice name)
         buf_printf(&post->text, "**%.*s**\n", (int)clean.len, clean.at);
 }
 
-bool post_add(struct post *post, const struct json *payload)
+static void add_payload(struct post *post, const struct json *payload)
 {
     struct slack_options options = {
         .owner = post, .add_user = add_user, .add_room = add_room, .may_be_group = may_be_group};
+    slack_add(&post->text, payload, &options);
+}
+
+bool post_add(struct post *post, const struct json *payload)
+{
     size_t start = post->text.len;
     add_name(post, json_text(payload, "username"));
     size_t named = post->text.len;
-    slack_add(&post->text, payload, &options);
+    add_payload(post, payload);
     if (post->text.len > named) return false;
     buf_truncate(&post->text, start); /* in other JSON, `username` may be a stranger's */
     return foreign_add(&post->text, payload, post->event, post->thread->config->chat.message_max);
+}
+
+void post_add_blocks(struct post *post, const struct json *blocks)
+{
+    struct json *payload = NULL;
+    size_t start = post->text.len;
+    LOCAL_BUF(json, JSON_TEXT_MAX);
+    if (json_count(blocks) == 0) return;
+    buf_add(&json, slice_of("{\"blocks\":"));
+    json_add_tree(&json, blocks);
+    buf_add_char(&json, '}');
+    if (start > 0) buf_add_char(&post->text, '\n');
+    if (json_parse_lenient(&payload, buf_slice(&json), NULL) == 0) add_payload(post, payload);
+    json_free(payload);
+    if (text_blank(slice_skip(buf_slice(&post->text), start))) buf_truncate(&post->text, start);
 }
 
 void post_add_words(struct post *post, struct slice words, unsigned syntax)

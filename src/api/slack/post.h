@@ -72,6 +72,8 @@ uint64_t post_find_part(const struct post *post, struct command_id first_id, uin
 /* Appends the payload's text, after the name that the tool gives itself. Returns true if the
  * payload has no text, and its JSON is too long for one message. */
 bool post_add(struct post *post, const struct json *payload);
+/* Appends the text of these blocks, on a new line. `blocks` may be NULL. */
+void post_add_blocks(struct post *post, const struct json *blocks);
 /* Appends a bare string. `syntax` is a set of enum slack_syntax (slack/mrkdwn.h). */
 void post_add_words(struct post *post, struct slice words, unsigned syntax);
 /* Calls `done`, now or later: with the first message's outcome if all were accepted, otherwise

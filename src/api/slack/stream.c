@@ -56,21 +56,6 @@ static void stream_free(struct stream *stream)
 
 /* ---- arguments ---- */
 
-/* Appends the holder's blocks on a new line, and none of its other members. */
-static void add_blocks(struct post *post, const struct json *holder)
-{
-    const struct json *blocks = json_get(holder, "blocks");
-    struct json *payload = NULL;
-    if (json_count(blocks) == 0) return;
-    LOCAL_BUF(text, JSON_TEXT_MAX);
-    buf_add(&text, slice_of("{\"blocks\":"));
-    json_add_tree(&text, blocks);
-    buf_add_char(&text, '}');
-    if (post->text.len > 0) buf_add_char(&post->text, '\n');
-    if (json_parse_lenient(&payload, buf_slice(&text), NULL) == 0) (void)post_add(post, payload);
-    json_free(payload);
-}
-
 /* Appends the call's piece to post.text. Chunks about an agent's tasks and plans have none. */
 static void add_piece(struct slack_call *call)
 {
@@ -84,7 +69,7 @@ static void add_piece(struct slack_call *call)
         if (slice_is(type, "markdown_text")) buf_add(&post->text, json_text(chunk, "text"));
         if (!slice_is(type, "blocks")) continue;
         if (post->text.len == 0) buf_add_char(&post->text, '\n');
-        add_blocks(post, chunk);
+        post_add_blocks(post, json_get(chunk, "blocks"));
         buf_add_char(&post->text, '\n');
     }
     repair_controls(&post->text, start);
@@ -323,7 +308,7 @@ static void convert(struct slack_call *call)
     buf_add(&source, buf_slice(&post->text));
     buf_reset(&post->text);
     post_add_words(post, buf_slice(&source), SLACK_MARKDOWN);
-    add_blocks(post, call->arguments);
+    post_add_blocks(post, json_get(call->arguments, "blocks"));
 }
 
 /* Would post.text begin with the text that the first message has? */

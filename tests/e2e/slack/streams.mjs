@@ -152,7 +152,7 @@ test('wrong calls get their errors, and change nothing', limit, async () => {
     assert.equal(await errorOf(method, { channel: room, ts: '1.000001' }), 'message_not_found');
     assert.equal(await errorOf(method, { channel: room, ts }), 'message_not_in_streaming_state');
   }
-  await stream.stop();
+  await stream.stop({ blocks: [{ type: 'unknown' }] });
   await stream.stop();
   for (const method of ['chat.appendStream', 'chat.stopStream'])
     assert.equal(await errorOf(method, stream.place), 'message_not_in_streaming_state');
