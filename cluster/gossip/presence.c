@@ -7,6 +7,9 @@
  * RPC_PRESENCE carries all seats of a node in two lists: those in rooms, and those of pages without
  * a room, which release 0.3.0 neither sends nor reads. A list is its count u32, then for each seat
  *     room text | name text | sender id 16 | u8, bit 0: is typing, bit 1: is active
+ *
+ * An app has a seat without a room or a name. If the node has any, they follow as a count u32 and
+ * their sender ids. Releases up to 0.5.0 do not read that far.
  */
 #include "cluster/gossip/presence.h"
 
@@ -71,7 +74,9 @@ struct seat {
     uint64_t typing_until_ms; /* on this node only */
     size_t active_pages;      /* the same */
     bool is_typing, is_active;
-    uint64_t heard; /* for seats of other nodes: the number of the last report with it */
+    bool is_app;
+    uint64_t heard;           /* for seats of other nodes: the number of the last report with it */
+    struct seat *next, *prev; /* in `apps` */
     UT_hash_handle hh;
 };
 
@@ -91,6 +96,7 @@ struct presence {
     uint64_t now_ms;       /* of the last presence_expire */
     uint64_t away_ms;      /* nobody goes away before this time */
     struct seat *seats;
+    struct seat *apps; /* those of `seats` that apps have */
     struct teller *tellers;
     uint64_t version;
     uint64_t told_ms;
@@ -241,6 +247,15 @@ static void name_seat(struct presence *presence, struct seat *seat, struct slice
     presence->version++;
 }
 
+static struct seat *get_app_seat(struct presence *presence, uint64_t node,
+                                 const struct sender_id *bot)
+{
+    struct seat *seat = get_seat(presence, node, slice_of(""), bot);
+    if (!seat->is_app) DL_APPEND(presence->apps, seat);
+    seat->is_app = true;
+    return seat;
+}
+
 static void set_typing(struct presence *presence, struct seat *seat, bool is_typing)
 {
     struct visitor *visitor = seat->visitor;
@@ -285,6 +300,7 @@ static void leave_seat(struct presence *presence, struct seat *seat)
             presence->version++;
         }
     }
+    if (seat->is_app) DL_DELETE(presence->apps, seat);
     HASH_DEL(presence->seats, seat);
     mem_free(seat);
     if (--room->seats > 0) return;
@@ -326,6 +342,12 @@ void presence_enter(struct presence *presence, struct slice room, const struct s
     if (presence->version != version) presence->is_changed = true;
 }
 
+void presence_enter_app(struct presence *presence, const struct sender_id *bot)
+{
+    get_app_seat(presence, HERE, bot)->pages++;
+    presence->is_changed = true;
+}
+
 void presence_leave(struct presence *presence, struct slice room_name,
                     const struct sender_id *sender_id)
 {
@@ -333,7 +355,7 @@ void presence_leave(struct presence *presence, struct slice room_name,
     struct seat *seat = room == NULL ? NULL : find_seat(presence, HERE, room, sender_id);
     if (seat == NULL || --seat->pages > 0) return;
     /* Report it even if the person is still on another node, which then has the only seat. */
-    if (seat->visitor != NULL) presence->is_changed = true;
+    if (seat->visitor != NULL || seat->is_app) presence->is_changed = true;
     leave_seat(presence, seat);
 }
 
@@ -394,6 +416,17 @@ static void add_seats(struct buf *out, const struct presence *presence, bool has
     if (!out->overflowed) little_store(out->at + start, count, 4);
 }
 
+static void add_apps(struct buf *out, const struct presence *presence)
+{
+    uint32_t count = 0;
+    for (const struct seat *seat = presence->apps; seat != NULL; seat = seat->next)
+        count += seat->key.node == HERE;
+    if (count > 0) wire_put_u32(out, count);
+    for (const struct seat *seat = presence->apps; seat != NULL; seat = seat->next)
+        if (seat->key.node == HERE)
+            buf_append(out, &seat->key.sender_id, sizeof seat->key.sender_id);
+}
+
 bool presence_tell(struct presence *presence, struct buf *out, uint64_t now_ms)
 {
     uint64_t since_ms = now_ms - presence->told_ms;
@@ -407,6 +440,7 @@ bool presence_tell(struct presence *presence, struct buf *out, uint64_t now_ms)
 
     add_seats(out, presence, true);
     add_seats(out, presence, false);
+    add_apps(out, presence);
     return true;
 }
 
@@ -469,10 +503,24 @@ static bool read_seats(struct presence *presence, const struct teller *teller, s
     return !wire->failed;
 }
 
+static bool read_apps(struct presence *presence, const struct teller *teller, struct wire *wire)
+{
+    struct sender_id bot;
+    if (wire->rest.len == 0) return true;
+    uint32_t count = wire_get_u32(wire);
+    if (count > PRESENCE_ENTRIES_MAX || count > wire->rest.len / sizeof bot) return false;
+    for (uint32_t i = 0; i < count && teller != NULL; i++) {
+        wire_copy(wire, &bot, sizeof bot);
+        get_app_seat(presence, teller->node, &bot)->heard = teller->tellings;
+    }
+    return !wire->failed;
+}
+
 static bool read_report(struct presence *presence, const struct teller *teller, struct slice told)
 {
     struct wire wire = wire_of(told);
-    return read_seats(presence, teller, &wire, true) && read_seats(presence, teller, &wire, false);
+    return read_seats(presence, teller, &wire, true) &&
+           read_seats(presence, teller, &wire, false) && read_apps(presence, teller, &wire);
 }
 
 /* Checks the whole report first, so that a damaged one changes nothing. */
@@ -576,4 +624,16 @@ struct shared *presence_online(struct presence *presence)
         all[count++] = (struct online_person){person->sender_id, .is_away = person->away_ms == 0};
     qsort(all, count, sizeof *all, id_compare);
     return shared_ref(presence->online);
+}
+
+struct shared *presence_apps(const struct presence *presence)
+{
+    const struct seat *seat;
+    size_t count;
+    DL_COUNT(presence->apps, seat, count);
+    struct shared *bytes = shared_new(count * sizeof(struct sender_id));
+    struct sender_id *next = (void *)bytes->bytes;
+    DL_FOREACH(presence->apps, seat)
+        *next++ = seat->key.sender_id;
+    return bytes;
 }

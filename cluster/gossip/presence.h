@@ -44,6 +44,8 @@ void presence_active(struct presence *presence, struct slice room,
                      const struct sender_id *sender_id, bool is_active);
 /* A person on any node has sent a message, and so stopped typing. */
 void presence_said(struct presence *presence, struct slice room, const struct sender_id *sender_id);
+/* A socket of this bot's app opens on this node. End it with presence_leave and an empty room. */
+void presence_enter_app(struct presence *presence, const struct sender_id *bot);
 
 /* Appends the list of this node's people, for the other nodes. Returns false if it need not be
  * sent yet. */
@@ -66,3 +68,6 @@ size_t presence_total(const struct presence *presence);
 /* Returns a reference to a struct online_person for each of those people, and for those who have
  * left in the last five seconds, sorted by id. It is the same object until one of them changes. */
 struct shared *presence_online(struct presence *presence);
+/* Returns a reference to the struct sender_id of each connected app, once for each of its nodes.
+ * Apps do not count as people. */
+struct shared *presence_apps(const struct presence *presence);

@@ -13,8 +13,16 @@ void report_unref(struct report *report)
     if (report == NULL) return;
     if (atomic_fetch_sub_explicit(&report->references, 1, memory_order_acq_rel) != 1) return;
     shared_unref(report->online);
+    shared_unref(report->apps);
     shared_unref(report->overview);
     mem_free(report);
+}
+
+bool report_has_app(const struct report *report, const struct sender_id *bot)
+{
+    for (size_t at = 0; report != NULL && at < report->apps->len; at += sizeof *bot)
+        if (memcmp(report->apps->bytes + at, bot, sizeof *bot) == 0) return true;
+    return false;
 }
 
 void web_counters_add_rejections(struct web_counters *counters, const struct bot_rejections *more)

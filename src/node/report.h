@@ -79,6 +79,7 @@ struct report {
     size_t webhooks_count;
     struct push_status push;
     struct shared *online;   /* see presence_online; the report holds a reference */
+    struct shared *apps;     /* see presence_apps; the report holds a reference */
     struct shared *overview; /* made at the same moment; the report holds a reference */
     atomic_uint references;
 };
@@ -87,6 +88,9 @@ struct report {
 void web_counters_add_rejections(struct web_counters *counters, const struct bot_rejections *more);
 /* Adds to the row with this route, method and status. Drops a new row if the table is full. */
 void web_counters_add_requests(struct web_counters *counters, const struct http_count *more);
+
+/* Has the bot's app a socket at any node? `report` may be NULL. */
+bool report_has_app(const struct report *report, const struct sender_id *bot);
 
 struct report *report_ref(struct report *report);
 void report_unref(struct report *report); /* any thread; accepts NULL */

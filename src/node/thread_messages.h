@@ -293,6 +293,7 @@ struct counters_msg { /* MSG_COUNTERS */
 
 enum presence_what {
     PRESENCE_ENTER,
+    PRESENCE_ENTER_APP,
     PRESENCE_LEAVE,
     PRESENCE_TYPING,
     PRESENCE_ACTIVE,

@@ -298,6 +298,33 @@ static void damaged_tellings_are_refused_and_change_nothing(void **state)
     assert_int_equal(presence_count(pair->there, tea), 2);
 }
 
+static size_t count_apps(const struct presence *presence)
+{
+    struct shared *apps = presence_apps(presence);
+    size_t count = apps->len / sizeof(struct sender_id);
+    shared_unref(apps);
+    return count;
+}
+
+static void an_app_is_connected_until_it_leaves_or_its_node_is_silent(void **state)
+{
+    struct pair *pair = *state;
+    presence_enter_app(pair->here, &ann);
+    presence_enter_app(pair->here, &ann);
+    presence_enter_app(pair->here, &bob);
+    assert_true(tell(pair, 1000));
+    assert_int_equal(count_apps(pair->there), 2);
+    assert_int_equal(presence_total(pair->there), 0);
+    struct slice cut = slice_make(pair->told.at, pair->told.len - 1);
+    assert_int_equal(presence_hear(pair->there, 7, cut, 1000), ERR_FORMAT);
+    presence_leave(pair->here, slice_of(""), &ann);
+    presence_leave(pair->here, slice_of(""), &bob);
+    assert_true(tell(pair, 1200));
+    assert_int_equal(count_apps(pair->there), 1);
+    presence_expire(pair->there, 11200);
+    assert_int_equal(count_apps(pair->there), 0);
+}
+
 static void at_most_so_many_are_told(void **state)
 {
     struct pair *pair = *state;
@@ -328,6 +355,7 @@ int main(void)
         TEST(people_are_away_five_minutes_after_their_last_activity),
         TEST(people_are_online_without_a_room_and_for_five_seconds_more),
         TEST(damaged_tellings_are_refused_and_change_nothing),
+        TEST(an_app_is_connected_until_it_leaves_or_its_node_is_silent),
         TEST(at_most_so_many_are_told),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -128,6 +128,7 @@ struct report *report_make(const struct report_input *input)
     report->rooms = input->chat->public_count;
     report->people = presence_total(node_presence(input->node));
     report->online = presence_online(node_presence(input->node));
+    report->apps = presence_apps(node_presence(input->node));
     report->history_bytes = stats->history_bytes;
     report->map_bytes = config->store.map_size;
     report->raft_bytes = stats->raft_bytes;
