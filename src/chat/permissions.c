@@ -98,6 +98,13 @@ bool command_opens_direct(const struct command *command)
     return command->kind == EVENT_ROOM_CREATED && command->text.len > 0;
 }
 
+bool command_joins_public(const struct command *command, const struct sender_id *id)
+{
+    struct sender_id joiner;
+    return command->kind == EVENT_MEMBERS_ADDED && !room_is_private(command->room) &&
+           slice_to_bytes(command->text, &joiner, sizeof joiner) && sender_id_equal(&joiner, id);
+}
+
 enum chat_rejection may_send(const struct principal *principal, const struct command *command)
 {
     enum kind_author author = event_kinds[command->kind].author;
@@ -109,7 +116,8 @@ enum chat_rejection may_send(const struct principal *principal, const struct com
     if (author == BY_TEAM && principal->is_guest) return CHAT_NOT_FOR_GUESTS;
     if ((is_management_kind(command->kind) || author == BY_TEAM) &&
         principal->kind != PRINCIPAL_ACCOUNT && principal->kind != PRINCIPAL_OPERATOR &&
-        !(principal->kind == PRINCIPAL_BOT && command_opens_direct(command)))
+        !(principal->kind == PRINCIPAL_BOT &&
+          (command_opens_direct(command) || command_joins_public(command, &principal->id))))
         return CHAT_NEEDS_PERSON;
     /* An anonymous client cannot prove that a name is its own. So it can add something, but not
      * change or take back what was sent under that name. */

@@ -74,8 +74,10 @@ bool may_see_person(const struct accounts *accounts, const struct principal *pri
                     const struct account *person);
 /* Checks a command without its subject's state. */
 enum chat_rejection may_send(const struct principal *principal, const struct command *command);
-/* Does it start a direct conversation? Bots may manage rooms in no other way. */
+/* Bots may manage rooms only in the next two ways. Does it start a direct conversation? */
 bool command_opens_direct(const struct command *command);
+/* Does it add this account to a public room, and nobody else? */
+bool command_joins_public(const struct command *command, const struct sender_id *id);
 /* Can only the operator have sent this command? */
 bool command_is_by_operator(const struct command *command);
 /* May the principal send this command about `message`? */

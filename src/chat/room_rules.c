@@ -293,6 +293,9 @@ static enum chat_rejection judge_management(const struct judging *judging)
     bool is_manager = room_is_managed_by(accounts, card, judging->sender);
     if (!is_manager && adds_role(accounts, judging->command, account_is_guest))
         return CHAT_GUEST_NEEDS_MANAGER;
+    /* Through a bot in their room, guests could read every public room. */
+    if (account_is_bot(judging->sender) && accounts_count_guests(accounts, &card->id) > 0)
+        return CHAT_NOT_MANAGER;
     if (has_people && kind == EVENT_MEMBERS_ADDED)
         return judge_joiners(judging, &people, &card->id);
     bool is_leaving = has_people && sender_id_equal(&people.ids[0], &judging->sender->id);
@@ -352,7 +355,9 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
                               .sender = accounts_find(chat->accounts, &command->sender_id),
                               .card = catalog_find(chat->catalog, command->room)};
     const struct room_card *card = judging.card;
-    bool is_barred = account_is_bot(judging.sender) && !command_opens_direct(command);
+    bool joins = command->format >= FORMAT_JOINING_BOTS &&
+                 command_joins_public(command, &command->sender_id);
+    bool is_barred = account_is_bot(judging.sender) && !command_opens_direct(command) && !joins;
     if (is_management_kind(kind) && (judging.sender == NULL || is_barred)) return CHAT_NEEDS_PERSON;
     enum chat_rejection rejection =
         account_is_guest(judging.sender) ? judge_guest(&judging) : CHAT_ACCEPTED;

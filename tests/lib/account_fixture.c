@@ -63,6 +63,9 @@ static enum chat_rejection send_command(struct fixture *fixture, const char *roo
                               .at_ms = team_ms,
                               .salt = {.is_set = true, .bytes = {5}},
                               .format = team_format};
+    /* A bot's real name would need the id that follows from it. */
+    if (account_is_bot(accounts_find(fixture->chat.accounts, &command.sender_id)))
+        command.sender = slice_of("a bot");
     if (is_account_kind(kind)) command.account = id_of_person(subject);
     command.about = team_about;
     command.about_seq = kind == EVENT_MESSAGES_EXPIRED ? 0 : team_about_seq;

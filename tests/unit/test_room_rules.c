@@ -225,6 +225,29 @@ static void a_new_token_takes_a_bot_out_of_its_rooms(void **state)
     assert_true(may_read(fixture, PER, PRIVATE_KEY));
 }
 
+static void a_bot_joins_only_public_rooms_without_guests(void **state)
+{
+    enum { BOT = 8, GUEST_BOT = 9 };
+    struct fixture *fixture = begin(state);
+    must_act(fixture, KARI, EVENT_ACCOUNT_CREATED, BOT, "bot 1 alarm");
+    team_format = FORMAT_JOINING_BOTS - 1;
+    EXPECT(CHAT_NEEDS_PERSON, "tea", BOT, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    team_format = FORMAT_JOINING_BOTS;
+    EXPECT(CHAT_NEEDS_PERSON, PRIVATE_KEY, BOT, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    EXPECT(CHAT_NEEDS_PERSON, "tea", BOT, EVENT_MEMBERS_ADDED, ONLY(PER));
+    EXPECT(CHAT_NEEDS_PERSON, "tea", BOT, EVENT_MEMBERS_ADDED, people_body(1u << PER | 1u << BOT));
+    must_act(fixture, KARI, EVENT_GUEST_BOT_CREATED, GUEST_BOT, "bot 1 pager");
+    EXPECT(CHAT_NO_ROOM, "tea", GUEST_BOT, EVENT_MEMBERS_ADDED, ONLY(GUEST_BOT));
+    must_act_in(fixture, "tea", KARI, EVENT_MEMBERS_ADDED, ONLY(GUEST_BOT));
+    EXPECT(CHAT_NOT_MANAGER, "tea", BOT, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    must_act_in(fixture, "tea", KARI, EVENT_MEMBER_REMOVED, ONLY(GUEST_BOT));
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ANNOUNCEMENT_SET, "yes");
+    EXPECT(CHAT_ANNOUNCEMENT_ONLY, "tea", BOT, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ANNOUNCEMENT_SET, "no");
+    must_act_in(fixture, "tea", BOT, EVENT_MEMBERS_ADDED, ONLY(BOT));
+    EXPECT(CHAT_NEEDS_PERSON, "tea", BOT, EVENT_MEMBER_REMOVED, ONLY(BOT));
+}
+
 static void nobody_is_in_more_rooms_than_the_limit(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -281,6 +304,7 @@ int main(void)
         STORE_TEST(a_bot_with_a_token_talks_with_one_person_from_format_4_on),
         STORE_TEST(the_stored_account_has_the_scope_of_its_token),
         STORE_TEST(a_new_token_takes_a_bot_out_of_its_rooms),
+        STORE_TEST(a_bot_joins_only_public_rooms_without_guests),
         STORE_TEST(nobody_is_in_more_rooms_than_the_limit),
         STORE_TEST(format_4_limits_only_the_rooms_in_use),
     };
