@@ -645,6 +645,7 @@ paths:
           enum: [api.test, auth.test, chat.postMessage, chat.update, chat.delete, chat.getPermalink,
                  chat.startStream, chat.appendStream, chat.stopStream,
                  reactions.add, reactions.remove, files.getUploadURLExternal, files.completeUploadExternal,
+                 conversations.join,
                  conversations.open, conversations.list, conversations.info, conversations.history,
                  conversations.replies, conversations.members, assistant.threads.setStatus,
                  assistant.threads.setSuggestedPrompts, assistant.threads.setTitle,
@@ -1982,6 +1983,7 @@ paths:
                 name: {type: string}
                 read: {type: boolean, default: false, description: It may also read the rooms}
                 app: {type: boolean, default: false, description: It is a Slack app. It may read and gets `environment`}
+                all_events: {type: boolean, default: false, description: The app gets all events (apps.md). Needs `app` and data format 6}
                 guest:
                   type: boolean
                   default: false
@@ -1991,6 +1993,21 @@ paths:
       responses: *secret
   /api/bots/{name}:
     parameters: [{name: name, in: path, required: true, schema: {type: string}, example: alerts}]
+    patch:
+      tags: [Accounts]
+      operationId: changeBot
+      summary: Choose which events a bot's Slack app gets
+      description: Needs data format 6. A bot that may only write gets 409 `not_an_app`.
+      security: *managers
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [all_events]
+              properties:
+                all_events: {type: boolean}
+      responses: *gone
     delete:
       tags: [Accounts]
       operationId: removeBot
@@ -2509,7 +2526,8 @@ components:
             guest_created, guest_invited, guest_role_set, codes_guessed, settings_named,
             app_lease_set, language_set, manager_set, guest_bot_created, email_set,
             mail_choice_set, mail_sent, invitation_addressed, later_held, emoji_set,
-            text_appended]
+            text_appended,
+            all_events_set]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2641,6 +2659,8 @@ components:
               created_at: *time
               read: {type: boolean, description: It may read in a cluster with accounts}
               guest: {type: boolean, enum: [true], description: It is a guest bot}
+              connected: {type: boolean, description: Only for a Slack app. It has a socket at some node}
+              all_events: {type: boolean, description: Only for a Slack app. It gets all events}
               needs_token:
                 type: boolean
                 enum: [true]

@@ -279,19 +279,34 @@ static bool take_bot(struct task *task)
     return true;
 }
 
+static void add_app_events(struct task *task)
+{
+    task_add(task, EVENT_ALL_EVENTS_SET)->body.app_events =
+        params_flag(&task->params, "all_events") ? APP_EVENTS_ALL : APP_EVENTS_BASIC;
+}
+
+/* The format is checked before the first step, so that no bot is left without its token. */
+static bool check_app(struct task *task)
+{
+    bool wants_all = params_flag(&task->params, "all_events");
+    if (params_flag(&task->params, "app"))
+        return task->tables.format >= (wants_all ? FORMAT_ALL_EVENTS : FORMAT_APPS) ||
+               task_reject(task, CHAT_NOT_YET);
+    /* The page's form ticks that box in advance, whatever the bot will be. */
+    return !wants_all || task->is_from_page ||
+           task_fail(task, 400, "bad_body", NULL, "'all_events' needs 'app'.");
+}
+
 static void plan_add_bot(struct task *task)
 {
     char token[BOT_READ_TOKEN_LEN + 1];
     bool is_app = params_flag(&task->params, "app");
-    if (is_app && task->tables.format < FORMAT_APPS) {
-        task_reject(task, CHAT_NOT_YET);
-        return;
-    }
-    if (!take_bot(task)) return;
+    if (!check_app(task) || !take_bot(task)) return;
     enum event_kind kind =
         params_flag(&task->params, "guest") ? EVENT_GUEST_BOT_CREATED : EVENT_ACCOUNT_CREATED;
     task_add(task, kind)->body = (struct account_body){
         .role = ROLE_BOT, .created_ms = in_seconds(task, 0), .text = slice_from(task->name)};
+    if (is_app && task->tables.format >= FORMAT_ALL_EVENTS) add_app_events(task);
     bool may_read = is_app || params_flag(&task->params, "read");
     bot_token_make(token, may_read);
     buf_add(&task->token, slice_from(token));
@@ -300,6 +315,15 @@ static void plan_add_bot(struct task *task)
     if (task->tables.format >= FORMAT_BOT_TALK)
         credential->scope = may_read ? SCOPE_READ : SCOPE_WRITE;
     crypto_forget(token, sizeof token);
+}
+
+static void plan_change_bot(struct task *task)
+{
+    if (!take_bot(task)) return;
+    if (account_only_writes(accounts_find(task->tables.accounts, &task->account)))
+        task_fail(task, 409, "not_an_app", NULL, "This bot may only write, so it gets no events.");
+    else
+        add_app_events(task);
 }
 
 static void plan_remove_bot(struct task *task)
@@ -365,9 +389,15 @@ const struct action action_remove_picture = {.access = ACTION_ADMIN,
 const struct action action_add_bot = {
     .access = ACTION_ADMIN,
     .fields = FIELDS({.name = "name"}, {"read", .type = FIELD_FLAG}, {"app", .type = FIELD_FLAG},
-                     {"guest", .type = FIELD_FLAG}),
+                     {"all_events", .type = FIELD_FLAG}, {"guest", .type = FIELD_FLAG}),
     .needs_accounts = true,
     .plan = plan_add_bot};
+const struct action action_change_bot = {
+    .access = ACTION_ADMIN,
+    .fields = FIELDS({"all_events", .type = FIELD_FLAG, .is_required = true}),
+    .target = "name",
+    .needs_accounts = true,
+    .plan = plan_change_bot};
 const struct action action_remove_bot = {
     .access = ACTION_ADMIN, .target = "name", .needs_accounts = true, .plan = plan_remove_bot};
 const struct action action_add_program = {.access = ACTION_ADMIN,

@@ -2,10 +2,19 @@
 
 #include "chat/changes.h"
 
+bool bot_feed_is_listener(const struct bot_feed *feed, const struct account *account)
+{
+    if (!account_is_bot(account)) return false;
+    for (size_t i = 0; i < feed->report->webhooks_count; i++)
+        if (strcmp(feed->report->webhooks[i].name, account->login) == 0) return true;
+    return !account_only_writes(account);
+}
+
 bool bot_feed_admits(const struct bot_feed *feed, const struct event *event)
 {
-    return !event->is_erased && !event->is_imported &&
-           !account_is_bot(accounts_find(feed->accounts, &event->sender_id));
+    const struct account *sender = accounts_find(feed->accounts, &event->sender_id);
+    if (event->is_erased || event->is_imported) return false;
+    return feed->has_all_events ? !bot_feed_is_listener(feed, sender) : !account_is_bot(sender);
 }
 
 bool bot_feed_is_mention(const struct bot_feed *feed, const struct event *event)
@@ -89,4 +98,21 @@ bool bot_feed_is_first_mention(const struct bot_feed *feed, struct event *edit)
     }
     edit->thread = message.thread;
     return true;
+}
+
+bool bot_feed_has_heard(const struct bot_feed *feed, const struct event *edit)
+{
+    struct event message, older = {0};
+    struct changes changes;
+    if (!bot_feed_read(feed, edit->room, edit->about, &message) ||
+        !changes_read(&changes, message.changes))
+        return false;
+    if (bot_feed_concerns(feed, &message)) return true;
+    for (uint32_t place = changes.edits_count; place-- > 0;) {
+        struct feed one = {feed->accounts, changes_edit(&changes, place), 1, copy_event, &older};
+        if (one.next < edit->number)
+            return event_reader_feed(feed->reader, feed->bot, &one) == 0 &&
+                   bot_feed_is_mention(feed, &older);
+    }
+    return false;
 }

@@ -56,7 +56,7 @@ static bool on_history_event(void *owner, const struct event *event, struct slic
     if (!is_export && !is_published_kind(event->kind)) return true;
     struct event shown = *event;
     struct bot_feed own = {&ctx->caller.principal, ctx->accounts, ctx->catalog, history->reader,
-                           query->has_replies};
+                           .has_replies = query->has_replies};
     if (ctx->route == ROUTE_MY_EVENTS) is_wanted = is_wanted && bot_feed_concerns(&own, event);
     if (ctx->route == ROUTE_MY_EVENTS && event->kind == EVENT_MESSAGE_EDITED &&
         query->kinds[EVENT_MESSAGE_SENT] && bot_feed_is_first_mention(&own, &shown))

@@ -208,6 +208,8 @@
     X(ROUTE_REMOVE_EMOJI, "/api/emoji/:name", ROUTE_DELETES, FOR_ACCOUNTS, action_remove_emoji,   \
       reply_account)                                                                              \
     X(ROUTE_ADD_TEAM_BOT, "/api/bots", ROUTE_WRITES, FOR_ACCOUNTS, action_add_bot, reply_account) \
+    X(ROUTE_CHANGE_TEAM_BOT, "/api/bots/:name", ROUTE_PATCHES, FOR_ACCOUNTS, action_change_bot,   \
+      reply_account)                                                                              \
     X(ROUTE_TEAM_BOT, "/api/bots/:name", ROUTE_DELETES, FOR_ACCOUNTS, action_remove_bot,          \
       reply_account)
 

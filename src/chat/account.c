@@ -60,6 +60,12 @@ const struct credential *account_subscriber(const struct account *account, uint6
     return NULL;
 }
 
+bool account_only_writes(const struct account *bot)
+{
+    const struct credential *token = account_first(bot, CREDENTIAL_TOKEN);
+    return token != NULL && token->scope == SCOPE_WRITE;
+}
+
 const struct membership *account_membership(const struct account *account,
                                             const struct room_id *room)
 {
@@ -345,6 +351,7 @@ static void change(struct account *account, const struct event *event,
     case EVENT_ACCOUNTS_ENABLED:
     case EVENT_ACCOUNT_CREATED:
         replace(account, EVENT_APP_LEASE_SET, 0, erasures); /* of a bot that is added again */
+        replace(account, EVENT_ALL_EVENTS_SET, 0, erasures);
         create(account, event, body);
         break;
     case EVENT_ROLE_SET: account->role = body->role; break;

@@ -144,6 +144,8 @@ struct app_lease {     /* which of a bot's sockets gets its events: api/apps/lea
     uint64_t cursor;            /* the app has all envelopes before this position; 0 = it is new */
 };
 
+enum app_events { APP_EVENTS_BASIC, APP_EVENTS_ALL }; /* see api/apps/payload.h */
+
 enum mail_choice { MAIL_WANTED, MAIL_UNWANTED }; /* about missed messages */
 
 struct mailed {      /* a person's last mail about missed messages */
@@ -232,6 +234,9 @@ struct account {
     uint64_t mailed_number; /* of the last mail_sent, or 0 */
     struct mailed mailed;
 
+    uint64_t app_events_number; /* of the last all_events_set, or 0 */
+    enum app_events app_events;
+
     /* Add new members above this line. Each must be named by a declaration in kinds.c. */
     struct membership *memberships; /* sorted by room; they follow the credentials in memory */
     size_t memberships_count;
@@ -266,6 +271,13 @@ static inline bool account_is_guest(const struct account *account)
 static inline bool account_is_bot(const struct account *account)
 {
     return account != NULL && account->role == ROLE_BOT;
+}
+
+/* Was the bot added as a Slack app, or has it ever connected as one? */
+static inline bool account_is_app(const struct account *account)
+{
+    return account_is_bot(account) &&
+           (account->app_events_number != 0 || account->lease_number != 0);
 }
 
 /* Has its owner yet to finish joining? Joining takes several commands, and can be repeated. */
@@ -306,6 +318,8 @@ uint8_t account_language(const struct account *account, uint8_t otherwise);
 const struct credential *account_credential(const struct account *account, uint64_t number);
 const struct credential *account_first(const struct account *account, enum credential_kind kind);
 const struct credential *account_subscriber(const struct account *account, uint64_t subscription);
+/* Is the bot's token known to only write? A token from before FORMAT_BOT_TALK has no scope. */
+bool account_only_writes(const struct account *bot);
 
 /* Returns NULL if the account is NULL, or not in that room. */
 const struct membership *account_membership(const struct account *account,
@@ -335,6 +349,7 @@ struct account_body { /* which members are set depends on the kind */
     enum sign_in_rule rule;
     struct credential credential;
     struct app_lease lease;
+    enum app_events app_events;
     enum mail_choice mail_choice;
     struct mailed mailed;
 };

@@ -281,6 +281,7 @@ static enum chat_rejection judge_bot(const struct judging *judging)
     if (judging->command->kind == EVENT_APP_LEASE_SET)
         return judging->body.lease.previous == bot->lease_number ? judge_author(judging)
                                                                  : CHAT_FORBIDDEN;
+    if (judging->command->kind == EVENT_ALL_EVENTS_SET) return judge_author(judging);
     if (judging->command->kind == EVENT_TOKEN_SET)
         return unless(bot->credentials_count == 0, CHAT_BOT_EXISTS);
     return unless(judging->command->kind == EVENT_ACCOUNT_DEACTIVATED, CHAT_NO_ACCOUNT);

@@ -340,6 +340,10 @@ static const struct body lease_body = {
            {NUMBER(lease.successor, UINT64_MAX), KEPT_NUMBER(lease.successor)},
            {NUMBER(lease.cursor, UINT64_MAX), KEPT_NUMBER(lease.cursor)}),
     NEWEST(lease_number)};
+static const char *const no_or_yes[] = {"no", "yes"};
+static const struct body all_events_body = {
+    FIELDS({CHOICE(app_events, no_or_yes, APP_EVENTS_ALL), KEPT_NUMBER(app_events)}),
+    NEWEST(app_events_number)};
 static const struct body language_body = {
     FIELDS({KEPT_LINE(text, language), .is_valid = is_tag, .may_be_empty = true},
            {KEPT_LINE(browser_language, browser_language), .is_valid = is_tag,

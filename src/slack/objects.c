@@ -176,7 +176,8 @@ static void add_part(void *owner, const struct part *part)
     struct buf *out = mrkdwn->text.out;
     if (part_breaks_line(part) && slack_text_last(&mrkdwn->text) != '\n') buf_add_char(out, '\n');
     if (marks[part->kind] != NULL) {
-        buf_add(out, slice_from(marks[part->kind]));
+        bool is_star = part->has_star && mrkdwn->writer->keeps_stars;
+        buf_add(out, slice_from(is_star ? "*" : marks[part->kind]));
     } else if (part->kind == PART_LINK) {
         mrkdwn->is_in_label = !part->is_end;
         if (!part->is_end) begin_link(out, part);
@@ -359,6 +360,24 @@ static void add_reactions(const struct slack_writer *writer, const struct change
         buf_add(out, slice_of("]}"));
     }
     buf_add_char(out, ']');
+}
+
+void slack_write_quote(const struct slack_writer *writer, const struct room_card *card,
+                       const struct event *quoted)
+{
+    struct buf *out = writer->out;
+    json_open_array(out, "attachments");
+    json_open(out, NULL);
+    buf_add(out, slice_of("\"id\":1,\"is_share\":true,\"is_msg_unfurl\":true,"
+                          "\"mrkdwn_in\":[\"text\"]"));
+    slack_write_ts(out, "ts", ts_of(quoted));
+    slack_write_room_id(writer, "channel_id", card);
+    slack_write_user_id(writer, "author_id", &quoted->sender_id);
+    json_add_text(out, "author_name", accounts_author(writer->accounts, quoted).name);
+    add_mrkdwn(writer, "text", event_wording(quoted));
+    add_mrkdwn(writer, "fallback", event_wording(quoted));
+    if (quoted->files.len > 0) add_files(writer, quoted);
+    buf_add(out, slice_of("}]"));
 }
 
 void slack_begin_message(const struct slack_writer *writer, const char *key,

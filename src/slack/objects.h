@@ -13,6 +13,7 @@ struct slack_writer {
     struct sender_id reader; /* the bot; zeros in an export */
     const char *url;         /* the chat's address, which begins those of files */
     bool is_for_mention;     /* messages get the type app_mention */
+    bool keeps_stars;        /* "*a*" stays as it was typed, although mrkdwn makes it bold */
     void *owner;
     /* Reads the head of another message in the same room. Returns false if it is missing. */
     bool (*read)(void *owner, uint64_t number, struct event *head);
@@ -32,6 +33,9 @@ void slack_write_bot_id(const struct slack_writer *writer, const char *key,
 void slack_write_room_id(const struct slack_writer *writer, const char *key,
                          const struct room_card *card);
 void slack_write_hex_id(struct buf *out, const char *key, char letter, struct slice bytes);
+/* Adds "attachments" with a quoted message, in the form of one that is shared in Slack. */
+void slack_write_quote(const struct slack_writer *writer, const struct room_card *card,
+                       const struct event *quoted);
 
 /* These leave their object open. The caller may add members, and then appends "}". */
 void slack_begin_profile(const struct slack_writer *writer, const struct account *account);

@@ -43,6 +43,7 @@ static const struct step later_steps[] = {
     {EVENT_INVITATION_ADDRESSED, OPERATOR, NULL, NAMES(EVENT_GUEST_INVITED)},
     {EVENT_GUEST_CREATED, OPERATOR, "guest", ALONE},
     {EVENT_GUEST_BOT_CREATED, OPERATOR, "bot 1 tour-bot-*", ALONE},
+    {EVENT_ALL_EVENTS_SET, OPERATOR, "yes", NAMES(EVENT_GUEST_BOT_CREATED)},
     {EVENT_FACTOR_ENDED, PERSON, NULL, ALONE},
     {EVENT_SESSION_BEGAN, PERSON, NULL, NAMES(EVENT_PASSWORD_SET)},
     {EVENT_SESSION_RENEWED, PERSON, NULL, NAMES(EVENT_SESSION_BEGAN)},
@@ -207,7 +208,8 @@ struct command tour_command(const struct tour *tour, struct tour_stop stop, stru
     if (is_account_kind(step.kind))
         command.account = is_about_operator(step.kind) ? tour->operator_id : person;
     if (step.kind == EVENT_GUEST_CREATED) command.account.bytes[7]++; /* a second person */
-    if (step.kind == EVENT_GUEST_BOT_CREATED) command.account.bytes[7] += 2;
+    if (step.kind == EVENT_GUEST_BOT_CREATED || step.named == EVENT_GUEST_BOT_CREATED)
+        command.account.bytes[7] += 2;
     if (!is_roomless_kind(step.kind)) {
         buf_printf(room, "tour-%u", stop.round);
         command.about = stop.named;

@@ -463,6 +463,22 @@ static void only_one_of_two_rivals_gets_a_lease(void **state)
     must_act(fixture, OPERATOR, EVENT_APP_LEASE_SET, BOT, body_of("%" PRIu64 " 7 1 2 0", first));
 }
 
+static void a_bot_that_is_added_again_gets_basic_events(void **state)
+{
+    enum { BOT = 10 };
+    struct fixture *fixture = *state;
+    team_format = FORMAT_ALL_EVENTS;
+    must_act(fixture, KARI, EVENT_ACCOUNT_CREATED, BOT, "bot 1 alarm");
+    EXPECT(CHAT_FORBIDDEN, OLA, EVENT_ALL_EVENTS_SET, BOT, "yes");
+    must_act(fixture, KARI, EVENT_ALL_EVENTS_SET, BOT, "yes");
+    assert_int_equal(account_of_person(&fixture->chat, BOT)->app_events, APP_EVENTS_ALL);
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, BOT, "");
+    EXPECT(CHAT_NO_BOT, KARI, EVENT_ALL_EVENTS_SET, BOT, "yes");
+    must_act(fixture, KARI, EVENT_ACCOUNT_CREATED, BOT, "bot 2 alarm");
+    assert_int_equal(account_of_person(&fixture->chat, BOT)->app_events, APP_EVENTS_BASIC);
+    assert_false(account_is_app(account_of_person(&fixture->chat, BOT)));
+}
+
 static void no_name_imitates_a_login_or_a_bot(void **state)
 {
     struct fixture *fixture = *state;
@@ -595,6 +611,7 @@ int main(void)
         TEAM_TEST(after_a_restore_only_tokens_are_valid),
         TEAM_TEST(a_token_needs_its_account_and_its_whole_secret),
         TEAM_TEST(only_one_of_two_rivals_gets_a_lease),
+        TEAM_TEST(a_bot_that_is_added_again_gets_basic_events),
         TEAM_TEST(no_name_imitates_a_login_or_a_bot),
         TEAM_TEST(no_name_imitates_the_operator),
         TEAM_TEST(names_that_look_alike_are_twins),

@@ -54,6 +54,7 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_GUEST_ROLE_SET, ADMIN, ""},
                  {EVENT_GUEST_INVITED, ADMIN, ""},
                  {EVENT_GUEST_BOT_CREATED, ADMIN, ""},
+                 {EVENT_ALL_EVENTS_SET, ADMIN, ""},
                  {EVENT_GUEST_CREATED, MEMBER, ""},
                  {EVENT_INVITATION_MADE, ADMIN, ""},
                  {EVENT_INVITATION_ADDRESSED, MEMBER, ""},

@@ -12,6 +12,7 @@
 #include "chat/all_accounts.h"
 #include "node/worker/web_thread.h"
 #include "pages/phrase.h"
+#include "slack/ids.h"
 
 const struct field list_fields[] = {{.name = "after"}, {0}};
 
@@ -167,6 +168,11 @@ struct slice list_login(const struct accounts *accounts, const struct sender_id 
         return slice_from(trc(language, "in place of a login", "a former member"));
     if (account->login[0] != '\0') return slice_from(account->login);
     return slice_from(trc(language, "in place of a login", "a newcomer"));
+}
+
+void list_add_app_id(struct buf *out, const struct accounts *accounts, const struct account *person)
+{
+    slack_add_user_id(out, SLACK_FOR_APPS, accounts, &person->id);
 }
 
 void list_add_client(struct buf *out, const char *client, uint8_t language)

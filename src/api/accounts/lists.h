@@ -45,6 +45,9 @@ enum sign_in_way list_way(const struct account *account);
 /* The login or bot's name of an account, or words for one that has none. */
 struct slice list_login(const struct accounts *accounts, const struct sender_id *id,
                         uint8_t language);
+/* Appends the id that Slack apps have for the person. */
+void list_add_app_id(struct buf *out, const struct accounts *accounts,
+                     const struct account *person);
 /* Appends a session's client, which events store in English: "Firefox on Linux". */
 void list_add_client(struct buf *out, const char *client, uint8_t language);
 

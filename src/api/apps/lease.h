@@ -4,7 +4,8 @@
 #pragma once
 #include "node/worker/web_thread.h"
 
-/* An event makes up to two envelopes. Their positions are twice its number, and one more. */
+/* The position of an event's first slot (payload.h) is twice its number. Its other slots share the
+ * next position. */
 enum { POSITIONS_PER_EVENT = 2 };
 
 struct claim { /* one socket's part in the lease */

@@ -28,6 +28,12 @@ enum {
 
 struct pending { /* an envelope that the app may still acknowledge in time */
     uint64_t position, sent_ms;
+    uint64_t rank; /* among the envelopes of its position, from 0 */
+};
+
+struct pause {       /* a step has ended inside an event */
+    uint64_t number; /* of the event; 0 = there is no pause */
+    size_t slot;     /* at which the next step goes on */
 };
 
 struct app_socket {
@@ -38,6 +44,7 @@ struct app_socket {
     struct claim claim;
     struct later *timer;  /* of the next step */
     uint64_t position;    /* of the next envelope to look for */
+    struct pause pause;   /* of the last step; `position` is then that of its event */
     uint64_t sent;        /* the position after the last envelope */
     uint64_t acked;       /* the position after the newest acknowledged envelope */
     bool acks_mentions;   /* Hubot does not, so there a message counts for its mention too */
@@ -76,35 +83,53 @@ static void send_notice(const struct app_socket *socket, bool is_hello)
     send_frame(socket, ws_text_frame(buf_slice(&out)));
 }
 
+static void send_envelope(struct app_socket *socket, const struct bot_feed *feed,
+                          const struct event *event, size_t slot)
+{
+    const char *url = socket->api->thread->config->http.public_url;
+    uint64_t position = POSITIONS_PER_EVENT * event->number + MIN(slot, PAYLOAD_MAIN);
+    uint64_t rank = slot - MIN(slot, PAYLOAD_MAIN);
+    LOCAL_BUF(out, JSON_TEXT_MAX);
+    if (position < socket->position || !payload_begin_envelope(&out, feed, url, *event, slot))
+        return;
+    buf_add(&out, slice_of(",\"type\":\"events_api\",\"accepts_response_payload\":false"));
+    buf_printf(&out, ",\"envelope_id\":\"%" PRIu64 "-%" PRIu64, socket->claim.id, position);
+    if (rank > 0) buf_printf(&out, "-%" PRIu64, rank);
+    buf_add(&out, slice_of("\"}"));
+    send_frame(socket, ws_text_frame(buf_slice(&out)));
+    socket->sent = position + 1;
+    socket->moved_ms = clock_ms();
+    socket->pending[socket->pending_count++] = (struct pending){position, socket->moved_ms, rank};
+    socket->frames_left += 2;
+    socket->envelopes++;
+}
+
+struct sending { /* one step */
+    struct app_socket *socket;
+    struct bot_feed feed;
+    struct pause pause; /* at which this step has ended */
+};
+
 static bool send_event(void *owner, const struct event *event, struct slice bytes)
 {
-    struct app_socket *socket = owner;
-    const struct web_thread *thread = socket->api->thread;
-    struct bot_feed feed = {&socket->claim.bot.principal, thread->accounts, thread->catalog,
-                            thread->reader, false};
+    struct sending *sending = owner;
+    struct app_socket *socket = sending->socket;
+    size_t slot = event->number == socket->pause.number ? socket->pause.slot : 0;
     (void)bytes;
-    for (enum payload_part part = PAYLOAD_MENTION; part <= PAYLOAD_ROOM; part++) {
-        uint64_t position = POSITIONS_PER_EVENT * event->number + part;
-        LOCAL_BUF(out, JSON_TEXT_MAX);
-        if (position < socket->position ||
-            !payload_begin_envelope(&out, &feed, thread->config->http.public_url, *event, part))
-            continue;
-        buf_add(&out, slice_of(",\"type\":\"events_api\",\"accepts_response_payload\":false"));
-        buf_printf(&out, ",\"envelope_id\":\"%" PRIu64 "-%" PRIu64 "\"}", socket->claim.id,
-                   position);
-        send_frame(socket, ws_text_frame(buf_slice(&out)));
-        socket->sent = position + 1;
-        socket->moved_ms = clock_ms();
-        socket->pending[socket->pending_count++] = (struct pending){position, socket->moved_ms};
-        socket->frames_left += 2;
-        socket->envelopes++;
+    for (; slot < payload_count_slots(event); slot++) {
+        bool is_full = slot > PAYLOAD_MAIN && socket->envelopes >= STEP_ENVELOPES;
+        if (is_full || payload_is_early(&sending->feed, event)) {
+            sending->pause = (struct pause){event->number, slot};
+            return false;
+        }
+        send_envelope(socket, &sending->feed, event, slot);
     }
     return socket->envelopes < STEP_ENVELOPES;
 }
 
 /* Returns the time until the next step. The store may have events after `durable`, but the thread's
  * tables may not yet show who can read them. */
-static uint32_t send_some(struct app_socket *socket)
+static uint32_t send_some(struct app_socket *socket, const struct account *bot)
 {
     const struct web_thread *thread = socket->api->thread;
     socket->position = MAX(socket->position, socket->claim.cursor);
@@ -114,46 +139,66 @@ static uint32_t send_some(struct app_socket *socket)
     if (socket->pending_count >= PENDING_MAX || !conn_keeps_up(socket->conn) ||
         event_reader_begin(thread->reader, NULL) != 0)
         return BLOCKED_MS;
+    struct sending sending = {.socket = socket,
+                              .feed = {.bot = &socket->claim.bot.principal,
+                                       .accounts = thread->accounts,
+                                       .catalog = thread->catalog,
+                                       .reader = thread->reader,
+                                       .has_all_events = bot->app_events == APP_EVENTS_ALL,
+                                       .report = thread->report}};
     struct feed feed = {thread->accounts, first, MIN(thread->durable + 1 - first, STEP_EVENTS),
-                        send_event, socket};
+                        send_event, &sending};
     int status = event_reader_feed(thread->reader, &socket->claim.bot.principal, &feed);
     event_reader_end(thread->reader);
-    socket->position = MAX(socket->position, POSITIONS_PER_EVENT * feed.next);
+    socket->pause = sending.pause;
+    uint64_t next = sending.pause.number != 0 ? sending.pause.number : feed.next;
+    socket->position = MAX(socket->position, POSITIONS_PER_EVENT * next);
+    if (sending.pause.number != 0 && socket->envelopes == 0) return BLOCKED_MS;
     return status == 0 ? 1 : IDLE_MS; /* libuv may run a timer of 0 ms before any I/O */
 }
 
 /* ---- acknowledgements ---- */
 
-/* Stops waiting for the envelopes from position `first` to before `end`, and for overdue ones. Then
- * moves the cursor up to the oldest that is left. */
-static void settle(struct app_socket *socket, uint64_t first, uint64_t end)
+/* Stops waiting for the envelopes of this rank from position `first` to before `end`, and for
+ * overdue ones. Then moves the cursor up to the oldest that is left, or not sent yet. */
+static void settle(struct app_socket *socket, uint64_t first, uint64_t end, uint64_t rank)
 {
     uint64_t now_ms = clock_ms();
     size_t count = 0;
     for (size_t i = 0; i < socket->pending_count; i++) {
         struct pending one = socket->pending[i];
-        if ((one.position < first || one.position >= end) && now_ms - one.sent_ms < ACK_WAIT_MS)
-            socket->pending[count++] = one;
+        bool is_meant = one.position >= first && one.position < end && one.rank == rank;
+        if (!is_meant && now_ms - one.sent_ms < ACK_WAIT_MS) socket->pending[count++] = one;
     }
     socket->pending_count = count;
-    uint64_t cursor = count > 0 ? MIN(socket->acked, socket->pending[0].position) : socket->acked;
+    uint64_t cursor = MIN(socket->acked, socket->position);
+    if (count > 0) cursor = MIN(cursor, socket->pending[0].position);
     socket->claim.cursor = MAX(socket->claim.cursor, cursor);
 }
 
-static void acknowledge(struct app_socket *socket, uint64_t position)
+static void acknowledge(struct app_socket *socket, uint64_t position, uint64_t rank)
 {
     socket->acks_mentions |= position % POSITIONS_PER_EVENT == PAYLOAD_MENTION;
     socket->acked = MAX(socket->acked, position + 1);
-    settle(socket, socket->acks_mentions ? position : position - 1, position + 1);
+    settle(socket, socket->acks_mentions ? position : position - 1, position + 1, rank);
 }
 
 /* ---- steps ---- */
+
+static void report_presence(const struct app_socket *socket, enum presence_what what)
+{
+    struct presence_msg *msg = mem_new(sizeof *msg);
+    *msg = (struct presence_msg){
+        .msg.kind = MSG_PRESENCE, .what = what, .sender_id = socket->token.account};
+    web_thread_to_domain(socket->api->thread, &msg->msg);
+}
 
 static void forget_conn(struct app_socket *socket, const char *cause)
 {
     struct slice bot = principal_name(&socket->claim.bot.principal);
     log_info("app disconnected", "bot=%.*s cause=%s", (int)bot.len, bot.at, cause);
     socket->api->thread->counters.app_sockets--;
+    report_presence(socket, PRESENCE_LEAVE);
     conn_set_user(socket->conn, NULL);
     socket->conn = NULL;
 }
@@ -181,7 +226,7 @@ static const char *work(struct app_socket *socket, uint32_t *wait_ms)
     if (directory_find(&directory, &socket->token, &bot) == NULL) return "token_revoked";
     if (thread->is_stranded || thread->report->cluster.is_old) return "node_not_ready";
     if (thread->is_stopping) return "node_stopping";
-    if (socket->conn != NULL) settle(socket, 0, 0);
+    if (socket->conn != NULL) settle(socket, 0, 0, 0);
     if (claim->cursor >= socket->sent) claim->cursor = MAX(claim->cursor, socket->position);
     claim_update(claim);
     bool awaits_ack = claim->cursor < socket->sent && now_ms - socket->moved_ms < ACK_WAIT_MS;
@@ -199,7 +244,7 @@ static const char *work(struct app_socket *socket, uint32_t *wait_ms)
     if (!claim->holds)
         claim_pursue(claim);
     else if (claim->lease.successor == 0)
-        *wait_ms = send_some(socket);
+        *wait_ms = send_some(socket, bot);
     else if (!awaits_ack)
         (void)claim_release(claim);
     return NULL;
@@ -229,7 +274,7 @@ static void step_soon(struct app_socket *socket)
 void app_socket_receive(struct app_socket *socket, struct slice text)
 {
     struct json *json;
-    uint64_t id, position;
+    uint64_t id, position, rank = 0;
     if (socket->frames_left-- == 0) {
         conn_close(socket->conn, WS_POLICY, CONN_END_PROTOCOL);
         return;
@@ -237,9 +282,10 @@ void app_socket_receive(struct app_socket *socket, struct slice text)
     if (json_parse(&json, text, NULL) != 0) return; /* Slack.NetStandard sends the word "hello" */
     struct slice rest = json_text(json, "envelope_id");
     if (slice_to_u64(slice_cut(&rest, '-'), &id) && id == socket->claim.id &&
-        slice_to_u64(rest, &position) && position < socket->sent) {
+        slice_to_u64(slice_cut(&rest, '-'), &position) && position < socket->sent &&
+        (rest.len == 0 || slice_to_u64(rest, &rank))) {
         if (position >= socket->acked) socket->moved_ms = clock_ms();
-        acknowledge(socket, position);
+        acknowledge(socket, position, rank);
         if (socket->claim.cursor == socket->sent) step_soon(socket);
     }
     json_free(json);
@@ -333,6 +379,7 @@ int app_socket_upgrade(struct api *api, struct conn *conn, const struct http_req
     conn_set_user(conn, socket);
     conn_drain_by_owner(conn);
     thread->counters.app_sockets++;
+    report_presence(socket, PRESENCE_ENTER_APP);
     log_info("app connected", "bot=%s", bot->login);
     step_soon(socket);
     return 0;

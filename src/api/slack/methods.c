@@ -1,4 +1,5 @@
 /* The part of Slack's Web API that tools use: /api/:method, with a bot's token. */
+#include "api/apps/join.h"
 #include "api/apps/socket.h"
 #include "api/slack/arguments.h"
 #include "api/slack/call.h"
@@ -57,6 +58,7 @@ static const struct method {
     {"chat.update", slack_update, POST},
     {"conversations.history", slack_history, READ_TOKEN},
     {"conversations.info", slack_room_info, READ_TOKEN},
+    {"conversations.join", slack_join, READ_TOKEN},
     {"conversations.list", slack_list_rooms, READ_TOKEN},
     {"conversations.members", slack_list_members, READ_TOKEN},
     {"conversations.open", slack_open, POST},

@@ -46,6 +46,7 @@ struct part {
     uint8_t align;     /* of a PART_CELL: an enum part_align */
     bool is_head;      /* this PART_ROW or PART_CELL is in the first row of its table */
     bool is_first;     /* this PART_CELL is the first of its row */
+    bool has_star;     /* this PART_ITALICS was typed with "*" instead of "_" */
     bool is_unreached; /* wording_read: this PART_TEXT is a name that reaches nobody */
     bool is_here;      /* wording_read: this PART_PERSON is an @here that has reached only some */
     bool is_group;     /* wording_read: this PART_PERSON names a group (groups.h) */

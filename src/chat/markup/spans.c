@@ -156,8 +156,10 @@ static void begin(struct scan *s, enum mark mark)
 static void end(struct scan *s, enum mark mark)
 {
     settle(s, s->at);
-    s->parts[s->open[mark].count - 1] = (struct part){.kind = marks[mark].kind};
+    s->parts[s->open[mark].count - 1] =
+        (struct part){.kind = marks[mark].kind, .has_star = mark == STAR};
     add(s, marks[mark].kind, true, slice_of(""));
+    s->parts[s->count - 1].has_star = mark == STAR;
     for (enum mark i = 0; i < MARKS; i++) /* marks that were opened inside lose their partner */
         if (i != mark && s->open[i].end > s->open[mark].end) s->open[i].count = 0;
     s->open[mark].count = 0;

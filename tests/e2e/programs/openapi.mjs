@@ -404,6 +404,7 @@ describe('a cluster answers as described', () => {
     for (const list of ['accounts', 'invitations', 'bots', 'audit', 'sign-in-rule']) await operator(`GET /api/${list}`, 200);
     for (const step of ['deactivate', 'activate', 'deactivate']) await operator(`POST /api/accounts/{login}/${step}`, 200);
     await operator('DELETE /api/invitations/{number}', 200, { params: { number: id } });
+    await operator('PATCH /api/bots/{name}', 200, { body: { all_events: true } });
     for (const name of ['DELETE /api/bots/{name}', 'DELETE /api/accounts/{login}']) await operator(name, 200);
     const everything = { query: 'after=0&kinds=all',
       headers: { authorization: `Bearer ${team.token()}` } };

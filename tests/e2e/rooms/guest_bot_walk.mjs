@@ -9,8 +9,8 @@ import { AppSocket } from '../../lib/app_socket.mjs';
 import { sendFiles } from '../../lib/files.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
-import { ask, must, operate } from '../../lib/team.mjs';
-import { deadline } from '../../lib/wait.mjs';
+import { addPerson, ask, must, operate } from '../../lib/team.mjs';
+import { deadline, until } from '../../lib/wait.mjs';
 import { Walk } from '../../lib/walk.mjs';
 
 const limit = { timeout: deadline(180_000) };
@@ -22,7 +22,12 @@ const call = (who, method, body) => must(node, `POST /api/${method}`, who.token,
 const asApp = who => ({ ...who, token: `xoxb-${who.token}` });
 
 async function addBot(name, more) {
-  const { token } = await operate(site.cluster, 'POST /api/bots', { name, app: true, ...more });
+  const { token } = await operate(site.cluster, 'POST /api/bots', {
+    name,
+    app: true,
+    all_events: true,
+    ...more,
+  });
   return { login: name, token, id: (await must(node, 'GET /api/me', token)).id };
 }
 
@@ -116,6 +121,7 @@ function namingProbes(who) {
     ...['/hooks/TOKEN', '/api/chat.postMessage'].flatMap(where =>
       [...channels, ...people].map(channel => [where, { channel, text: 'hello' }]),
     ),
+    ...channels.map(channel => ['/api/conversations.join', { channel }]),
     ['/api/hooks/project/TOKEN?follow_channel=true', { channel: 'CHANNEL', text: 'hello' }],
     ...['LOGIN', 'SENDER'].flatMap(id => [
       ['/api/users.info', { user: id }],
@@ -184,12 +190,48 @@ test(
       [guest, control].map(({ token }) => AppSocket.open(node, token)),
     );
     t.after(() => Promise.all([limited.close(), ordinary.close()]));
-    await say(insider, 'backroom', 'classified @visitor @resident');
+    const { number } = await say(insider, 'backroom', 'classified @visitor @resident');
+    await addPerson(site.cluster, 'recruit', { name: 'Isolde Junior' });
+    await must(node, 'PUT /api/rooms/backroom/members/recruit', insider);
+    const removed = await say(insider, 'backroom', 'classified');
+    const messages = '/api/rooms/backroom/messages';
+    await must(node, `PATCH ${messages}/${number}`, insider, {
+      text: 'classified too @visitor @resident',
+    });
+    await must(node, `DELETE ${messages}/${removed.number}`, insider);
     await say(host, 'project', 'summarise #backroom');
     await say(host, 'project', 'end');
     assert.deepEqual(await limited.hears('end'), ['summarise #backroom', 'end']);
     assert.doesNotMatch(JSON.stringify(limited.frames).replace('#backroom', ''), secrets);
     assert.match((await ordinary.hears('end')).join(), /classified.*<#C0SECRET1\|backroom>/);
+    const typesOf = app =>
+      [...new Set(app.events.map(event => event.subtype ?? event.type))].sort();
+    assert.deepEqual(typesOf(limited), ['message']);
+    assert.deepEqual(typesOf(ordinary), [
+      'app_mention',
+      'message',
+      'message_changed',
+      'message_deleted',
+      'team_join',
+    ]);
+
+    const own = `/api/rooms/project/messages/${(await say(host, 'project', 'draft')).number}`;
+    await addPerson(site.cluster, 'partner');
+    for (const [what, body] of [
+      [`PATCH ${own}`, { text: 'final' }],
+      [`DELETE ${own}`],
+      ['PUT /api/rooms/project/members/partner'],
+    ]) {
+      const before = typesOf(limited).length;
+      await must(node, what, host, body);
+      await until(`it hears ${what}`, () => typesOf(limited).length > before, 30_000);
+    }
+    assert.deepEqual(typesOf(limited), [
+      'member_joined_channel',
+      'message',
+      'message_changed',
+      'message_deleted',
+    ]);
 
     await must(node, 'DELETE /api/rooms/project/members/visitor', host);
     await say(host, 'project', 'classified @visitor');

@@ -84,6 +84,7 @@ const bodies = {
   '{"name":"new","private":true,"members":["LOGIN"]}': '/api/rooms',
   '{"following":true}': '/api/rooms/KEY/threads/NUMBER/following',
   '{"role":"member"}': '/api/accounts/LOGIN/role',
+  '{"all_events":true}': '/api/bots/LOGIN',
 };
 const forms = {
   'do=direct&people=NAME': '/-/people',
@@ -213,7 +214,7 @@ before(async () => {
     person('customer'),
     person('colleague'),
   ]);
-  bot = await operate(cluster, 'POST /api/bots', { name: 'stowaway', read: true });
+  bot = await operate(cluster, 'POST /api/bots', { name: 'stowaway', app: true, all_events: true });
   const noMessage = await cluster.level();
   const { picture } = await insider.ask('PUT /api/me/picture', {
     upload: (await upload(node, 'me.png', png(8, 8), { token: insider.token })).upload,
@@ -409,10 +410,24 @@ test('a guest cannot call an app that is hidden from them', limit, async t => {
   t.after(() => app.close());
   const caller = await person('caller', { role: 'guest' });
   await host.ask('POST /api/rooms', { name: 'counter', members: ['caller', 'colleague'] });
+  const messages = '/api/rooms/counter/messages';
+  const own = await must(node, `POST ${messages}`, bot.token, { text: 'React to approve' });
+  const { number } = await caller.ask(`POST ${messages}`, { text: 'mine', reply_to: own.number });
+  await caller.ask(`PUT ${messages}/${own.number}/reactions/%F0%9F%91%8D`);
+  await caller.ask(`PATCH ${messages}/${number}`, { text: '@stowaway from caller' });
+  const removed = await caller.ask(`POST ${messages}`, { text: 'gone' });
+  await caller.ask(`DELETE ${messages}/${removed.number}`);
+  const joined = await must(node, 'POST /api/conversations.join', bot.token, {
+    channel: 'counter',
+  });
+  assert.equal(joined.error, 'restricted_action');
   for (const { ask, login } of [caller, colleague])
-    await ask('POST /api/rooms/counter/messages', { text: `@stowaway from ${login}` });
+    await ask(`POST ${messages}`, { text: `@stowaway from ${login}` });
   await until('the app hears the member', () => /from colleague/.test(app.texts.join()), 30_000);
-  assert.doesNotMatch(JSON.stringify(app.frames), /from caller/);
+  assert.deepEqual(
+    app.events.filter(event => !/from colleague/.test(event.text)),
+    [],
+  );
 });
 
 // The controls come last, because their requests succeed and so change the chat.

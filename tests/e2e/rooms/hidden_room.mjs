@@ -24,7 +24,7 @@ const mentions = '@outsider @former @boss @friend @robot @relay';
 const listsPeople = /^\/(api\/(accounts|audit|users.list|rooms\/lobby\/members)|lobby\/members|-\/(admin|rooms\/lobby))\b/;
 
 // The insider is present only in the hidden rooms, and the herald writes only in public ones.
-let cluster, node, endpoint, insider, herald, friend, outsiders, robot, relay, rooms, secrets, prepared, walk;
+let cluster, node, endpoint, insider, herald, friend, outsiders, robot, relay, alarm, rooms, secrets, prepared, walk;
 const delivered = [];
 
 async function person(login, more) {
@@ -54,8 +54,9 @@ before(async () => {
   [insider, herald, friend, ...outsiders] = await Promise.all([...['insider', 'herald', 'friend', 'outsider', 'former'].map(login => person(login)),
     person('boss', { role: 'admin' })]);
   const [, former] = outsiders;
-  robot = { login: 'robot', token: (await operate(cluster, 'POST /api/bots', { name: 'robot', read: true })).token };
-  relay = { login: 'relay', token: (await operate(cluster, 'POST /api/bots', { name: 'relay', read: true })).token };
+  robot = { login: 'robot', token: (await operate(cluster, 'POST /api/bots', { name: 'robot', app: true, all_events: true })).token };
+  alarm = await operate(cluster, 'POST /api/bots', { name: 'alarm' });
+  relay = { login: 'relay', token: (await operate(cluster, 'POST /api/bots', { name: 'relay', app: true, all_events: true })).token };
 
   const made = [await must(node, 'POST /api/rooms', insider.token, { name: 'hideaway', private: true, members: ['friend', 'former', 'relay'] }),
     await must(node, 'POST /api/direct', insider.token, { with: ['friend'] })];
@@ -205,6 +206,11 @@ test("an app's socket gets a hidden room only while its bot is a member", limit,
   const [outside, inside] = await Promise.all([robot, relay].map(({ token }) => AppSocket.open(node, token)));
   const membership = `/api/rooms/${rooms[0].key}/members/relay`;
   t.after(() => Promise.all([outside.close(), inside.close(), must(node, `PUT ${membership}`, insider.token)]));
+  /* An event is left out if it is undone before the app gets it. */
+  async function hears() {
+    const marker = await writeEverywhere();
+    for (const app of [outside, inside]) await until('the app has the public message', () => app.texts.join().includes(marker), 30_000);
+  }
   /* Causes each type of event in the hidden rooms. Resolves to the types that each app sees. */
   async function leaks() {
     for (const { key, number: thread } of rooms) {
@@ -212,15 +218,19 @@ test("an app's socket gets a hidden room only while its bot is a member", limit,
       const { number } = await must(node, `POST ${messages}`, insider.token, { text: 'classified', thread });
       await must(node, `PATCH ${messages}/${number}`, insider.token, { text: `classified ${mentions}` });
       for (const method of ['PUT', 'DELETE']) await must(node, `${method} ${messages}/${number}/reactions/%F0%9F%91%8D`, insider.token);
+      await hears();
+      await must(node, `DELETE ${messages}/${number}`, insider.token);
     }
-    const marker = await writeEverywhere();
-    return Promise.all([outside, inside].map(async app => {
-      await until('the app has the public message', () => app.texts.join().includes(marker), 30_000);
+    await must(node, `PUT /api/rooms/${rooms[0].key}/members/alarm`, insider.token);
+    await must(node, `POST /api/hooks/${rooms[0].key}/${alarm.token}`, null, { text: `classified alert ${mentions}` });
+    await hears();
+    await must(node, `DELETE /api/rooms/${rooms[0].key}/members/alarm`, insider.token);
+    return [outside, inside].map(app => {
       const found = app.frames.splice(0).filter(frame => new RegExp(`${secrets.source}|${insider.id}`, 'i').test(JSON.stringify(frame)));
-      return [...new Set(found.map(frame => frame.payload.event.type))].sort();
-    }));
+      return [...new Set(found.map(({ payload: { event } }) => event.subtype ?? event.type))].sort();
+    });
   }
-  assert.deepEqual(await leaks(), [[], ['app_mention', 'message', 'reaction_added', 'reaction_removed']]);
+  assert.deepEqual(await leaks(), [[], ['app_mention', 'member_joined_channel', 'message', 'message_changed', 'message_deleted', 'reaction_added', 'reaction_removed']]);
   await must(node, `DELETE ${membership}`, insider.token);
   assert.deepEqual(await leaks(), [[], []]);
 });
@@ -238,8 +248,9 @@ test('only members have written into the hidden rooms', limit, async () => {
     return text.includes(marker) && text.trim().split('\n').map(line => JSON.parse(line));
   });
   // The event own_room has started each caller's conversation with themselves.
+  // The bot `alarm` was a member when it wrote.
   const isOwnRoom = event => event.type === 'room_created' && !rooms.some(({ key }) => key === event.room);
-  const hidden = history.filter(event => event.room.startsWith('~') && !isOwnRoom(event));
+  const hidden = history.filter(event => event.room.startsWith('~') && !isOwnRoom(event) && event.sender !== 'alarm');
   assert.deepEqual([...new Set(hidden.map(event => event.sender_id))].filter(id => id !== friend.id), [insider.id]);
 });
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Chat } from '../../lib/app_chat.mjs';
 import { AppSocket, socketUrl } from '../../lib/app_socket.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { sendFiles } from '../../lib/files.mjs';
@@ -12,45 +13,11 @@ import { NodeClock } from '../../lib/node_clock.mjs';
 import { fromRelease } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { onlyInAll } from '../../lib/scope.mjs';
-import { addPerson, askOnce, enable, must, operate, signIn, startTeam } from '../../lib/team.mjs';
+import { addPerson, askOnce, enable, must, operate, signIn } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
-const options = ['--chat-rate', '0'];
 const OPEN = 'POST /api/apps.connections.open';
-
-/* A cluster, and what Kari does at its `node`. */
-class Chat {
-  static async start(t, more) {
-    const cluster = await startTeam({ options, ...more });
-    t?.after(() => cluster.down());
-    const kari = await addPerson(cluster, 'kari');
-    return Object.assign(new Chat(), { cluster, kari, node: cluster.nodes[0] });
-  }
-
-  ask(what, body) {
-    return must(this.node, what, this.kari, body);
-  }
-
-  async say(room, text, more) {
-    return (await this.ask(`POST /api/rooms/${room}/messages`, { text, ...more })).number;
-  }
-
-  async addRoom(name, more) {
-    return (await this.ask('POST /api/rooms', { name, ...more })).room;
-  }
-
-  /* `tell` writes in the bot's direct conversation. */
-  async addBot(name) {
-    const { token } = await must(this.node, 'POST /api/bots', this.cluster.token(), {
-      name,
-      read: true,
-    });
-    const { room } = await this.ask('POST /api/direct', { with: [name] });
-    const open = (node = this.node, more = {}) => AppSocket.open(node, token, more);
-    return { token, room, open, tell: (text, more) => this.say(room, text, more) };
-  }
-}
 
 async function assertSentAway(app, node, cause) {
   assert.equal(await app.closed(), 1012);
@@ -309,6 +276,9 @@ describe('Socket Mode', { concurrency: true }, () => {
     await pair.tell('unanswered');
     await newer.hears('unanswered');
     await fresh.open(doomed);
+    const lost = await chat.addBot('lost');
+    await lost.open(doomed);
+    await until('another node lists it', async () => (await chat.listed('lost', other)).connected);
     await doomed.kill();
     for (const bot of [fresh, pair]) await bot.tell('meanwhile');
     assert.deepEqual(await (await fresh.open(other)).hears('meanwhile'), ['meanwhile']);
@@ -318,6 +288,7 @@ describe('Socket Mode', { concurrency: true }, () => {
     await calm.tell('two');
     assert.deepEqual([await busy.hears('two'), idle.texts], [['one', 'two'], []]);
     await until('the pings go on', () => idle.pings > 1);
+    await until('its app is gone', async () => !(await chat.listed('lost')).connected, 30_000);
     // The killed node has lost its data too, and heals.
     await older.close();
     await pair.tell('while it heals');
