@@ -7,6 +7,7 @@
 #include "slack/emoji.h"
 #include "slack/objects.h"
 #include "store/guest_feed.h"
+#include "store/streamed.h"
 
 enum { ID_DIGITS = 2 * sizeof(struct sender_id), NAME_WAIT_MS = 2000 };
 
@@ -290,6 +291,12 @@ bool payload_begin_envelope(struct buf *out, const struct bot_feed *feed, const 
 {
     const struct sender_id *bot = &feed->bot->id;
     struct subject subject = {.feed = feed, .bot = principal_reader(feed->accounts, feed->bot)};
+    struct event answer;
+    /* An app hears a streamed message once, when it is finished. */
+    if (is_streamed(&event)) return false;
+    if (bot_feed_admits(feed, &event) &&
+        streamed_announce(feed->reader, &event, &answer) != ANNOUNCES_NOTHING)
+        event = answer;
     if (!find_subject(&subject, &event, slot)) return false;
     /* The feeds have no joins, so find_joiner has its own checks for a guest bot. */
     if (event.kind != EVENT_MEMBERS_ADDED &&

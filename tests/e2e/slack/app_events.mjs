@@ -65,6 +65,22 @@ test('an event has the quoted message, and stars as they were typed', limit, asy
   await app.close();
 });
 
+test('a streamed message is heard once, and never if its bot listens', limit, async () => {
+  const bot = await chat.addBot('hearer', ALL_EVENTS);
+  const writers = [await chat.addBot('scribe', {}), await chat.addBot('talker')];
+  const channel = await chat.addRoom('streamed', { members: ['hearer'] });
+  const app = await bot.open();
+  for (const { token } of writers) {
+    const call = (method, fields) =>
+      must(chat.node, `POST /api/chat.${method}`, token, { channel, ...fields });
+    const { ts } = await call('startStream', { markdown_text: 'disk ' });
+    assert.ok((await call('stopStream', { ts, markdown_text: 'full @hearer' })).ok);
+  }
+  const heard = (await drain(bot, app)).filter(line => !line.startsWith('member_joined'));
+  assert.deepEqual(heard, ['app_mention disk full @', 'message disk full @']);
+  await app.close();
+});
+
 test('only the switch adds events, and none of a bot that listens', limit, async () => {
   const bots = [await chat.addBot('keen', ALL_EVENTS), await chat.addBot('plain', { app: true })];
   const [rival, alarm] = [await chat.addBot('rival'), await chat.addBot('alarm', {})];
