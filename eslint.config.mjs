@@ -25,7 +25,7 @@ const rules = {
 export default [
   { ignores: ['build/', 'results/', ...exempt] },
   {
-    files: ['**/*.{js,mjs}'],
+    files: ['**/*.{js,cjs,mjs}'],
     rules: { ...js.configs.recommended.rules, ...rules, quotes: ['error', 'single', { avoidEscape: true }] },
     // Tests pass functions to pages, so they use browser globals, too.
     languageOptions: { globals: { ...globals.node, ...globals.browser } },

@@ -67,6 +67,7 @@ install(FILES deploy/debian/copyright ${manual}/changelog.gz ${manual}/changelog
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/Caddyfile deploy/grafana-dashboard.json deploy/haproxy.cfg deploy/nginx.conf
     deploy/prometheus-rules.yml deploy/prometheus.yml deploy/traefik.yml
+    deploy/examples/sitecustomize.py deploy/examples/slack-http.mjs deploy/examples/slack-url.cjs
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(PROGRAMS deploy/examples/room.py deploy/examples/room.sh
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)

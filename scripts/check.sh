@@ -66,7 +66,7 @@ check_shell() {
 check_python() { scripts/sources '*.py' | xargs -r pyflakes3; }
 
 check_spelling() {
-    scripts/sources '*.c' '*.h' '*.md' '*.mjs' '*.heex' '*.html' '*.txt' 'scripts/*' |
+    scripts/sources '*.c' '*.h' '*.md' '*.[cm]js' '*.heex' '*.html' '*.txt' 'scripts/*' |
         xargs -r codespell --ignore-words-list=ons,te,fo,crate,clen,statics,nin,ines,upto,befor,cros,som,tyes
 }
 
@@ -149,6 +149,7 @@ valgrind) step valgrind check_valgrind ;;
     step prettier scripts/format --check
     step lint node_modules/.bin/eslint .
     step types node_modules/.bin/tsc
+    step examples node_modules/.bin/tsc --project deploy/examples
     step_by codespell 2.2 spelling check_spelling
     if command -v systemd-analyze >/dev/null; then
         step service check_service

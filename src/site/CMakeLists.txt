@@ -4,7 +4,8 @@ set(HELP_TOOL ${CMAKE_SOURCE_DIR}/src/tools/help.pl)
 set(HELP_STYLE ${CMAKE_SOURCE_DIR}/assets/help/help.css)
 # The pattern skips hidden files, which editors and macOS leave beside a page.
 set(DOCS "${CMAKE_SOURCE_DIR}/docs/[!.]*")
-file(GLOB_RECURSE HELP_INPUTS CONFIGURE_DEPENDS ${DOCS}.md ${DOCS}.png ${DOCS}.yaml)
+file(GLOB_RECURSE HELP_INPUTS CONFIGURE_DEPENDS ${DOCS}.md ${DOCS}.png ${DOCS}.yaml
+    ${CMAKE_SOURCE_DIR}/deploy/examples/[!.]*)
 file(GLOB_RECURSE HELP_PAGES RELATIVE ${CMAKE_SOURCE_DIR} ${DOCS}.md)
 add_custom_command(
     OUTPUT ${HELP_FILES}

@@ -12,7 +12,7 @@ my %types = (
     css => 'text/css; charset=utf-8',
     html => 'text/html; charset=utf-8',
     png => 'image/png',
-    yaml => 'text/plain; charset=utf-8', # so that browsers show it
+    map { $_ => 'text/plain; charset=utf-8' } qw(cjs mjs py sh yaml), # so that browsers show them
 );
 my %rows; # of the table in C, by URL
 
@@ -56,14 +56,14 @@ sub resolve {
     return $path;
 }
 
-# A link that leaves the manual becomes text.
+# A link that leaves the manual and its example programs becomes text.
 sub link_to {
     my ($page, $target, $label) = @_;
     return $label eq $target ? $label : "$label (<code>$target</code>)" if $target =~ /^\w+:/;
     my ($file, $anchor) = $target =~ /([^#]*)(.*)/;
     return qq(<a href="$anchor">$label</a>) if $file eq '';
     my $path = resolve($page, $file);
-    if ($path !~ m{^docs/}) {
+    if ($path !~ m{^(docs|deploy/examples)/}) {
         return index($label, $path) >= 0 ? $label : "$label (<code>$path</code> in the source)";
     }
     my $url = $path =~ /\.md$/ ? url_of($path) : embed(url_of($path), $path);
