@@ -56,6 +56,11 @@ test('a guest reaches all pages, and each link, anchor and picture resolves', li
   assert.equal(pages, filesIn(path.join(top, 'docs')).filter(file => file.endsWith('.md')).length);
   const picture = fs.readFileSync(path.join(top, 'docs/failover.png'));
   assert.ok(answers.get('/-/help/failover.png').bytes.equals(picture));
+  // The static program comes without files, so this is where its users get these.
+  for (const name of ['sitecustomize.py', 'slack-http.mjs', 'slack-url.cjs']) {
+    const source = fs.readFileSync(path.join(top, 'deploy/examples', name), 'utf8');
+    assert.equal(answers.get(`/-/help/${name}`).text, source);
+  }
 });
 
 test('each link from the program has its page and anchor', limit, async () => {

@@ -1,12 +1,11 @@
-// The Bolt app and the Hubot of docs/apps.md, behind the Caddy site of `livetea setup`. Each runs
-// in its own process, and knows only the lines of `livetea bots add --app` and the certificate.
+// The recipes of docs/apps.md, behind the Caddy site of `livetea setup`. Each app runs in its own
+// process, and knows only the lines of `livetea bots add --app` and the certificate.
 //
 // These libraries call slack.com by default, so they must run only in this closed network.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
-import { createRequire } from 'node:module';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import tls from 'node:tls';
@@ -15,41 +14,42 @@ import { top } from '../../lib/cluster.mjs';
 import { blocksOf, commandsOf } from '../../lib/manual.mjs';
 import { apart, Network, problem } from '../../lib/network.mjs';
 import { askOnce, must, tokenOf } from '../../lib/team.mjs';
-import { deadline, pause, until } from '../../lib/wait.mjs';
+import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(400_000) };
 const PATIENCE_MS = 120_000; // Bolt waits longer after each failed call
 let network, person;
 
-/* Makes a bot, and starts the program as the manual says under this heading. */
-async function startApp(t, name, heading, { packages, files = {} }) {
-  const added = await network.cli(['bots', 'add', name, '--app']);
+const sourceOfParrot = () =>
+  blocksOf('apps.md', 'Run a Bolt app').find(({ language }) => language === 'js').text;
+
+/* Returns the arguments of `node` under this heading of the manual. */
+const recipe = heading =>
+  /^node (.*)/m.exec(commandsOf('apps.md', heading).replace(/\\\n */g, ''))[1].split(' ');
+
+/* Makes a bot, and a directory with its app.env, our examples and these files. Returns its path. */
+async function prepareApp(name, files, { options = ['--all-events'], edit = text => text } = {}) {
+  const added = await network.cli(['bots', 'add', name, '--app', ...options]);
   assert.equal(added.code, 0, added.err);
   assert.ok(added.out.endsWith(`\nSLACK_API_URL=https://${network.name}/api/\n`), added.out);
 
   const cwd = path.join(network.dir, name);
-  const place = file => {
+  fs.cpSync(path.join(top, 'deploy/examples'), cwd, { recursive: true });
+  fs.symlinkSync(path.join(top, 'node_modules'), path.join(cwd, 'node_modules'));
+  for (const [file, text] of Object.entries({ 'app.env': edit(added.out), ...files })) {
     fs.mkdirSync(path.dirname(path.join(cwd, file)), { recursive: true });
-    return path.join(cwd, file);
-  };
-  const args = /^node (.*)/m.exec(commandsOf('apps.md', heading))[1].split(' ');
-  const source = blocksOf('apps.md', heading).find(({ language }) => language === 'js').text;
-  for (const [file, text] of Object.entries({
-    'app.env': added.out,
-    [args.at(-1)]: source,
-    ...files,
-  }))
-    fs.writeFileSync(place(file), text);
-  // Link the versions that the first package brings, as `npm install` would.
-  const { resolve } = createRequire(path.join(top, 'node_modules', packages[0], 'package.json'));
-  for (const one of packages)
-    fs.symlinkSync(path.dirname(resolve(`${one}/package.json`)), place(`node_modules/${one}`));
+    fs.writeFileSync(path.join(cwd, file), text);
+  }
+  return cwd;
+}
 
+function startNode(t, cwd, args) {
   const env = { NODE_EXTRA_CA_CERTS: network.certificate };
   const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   t.after(() => child.kill('SIGKILL'));
   const app = {
     output: '',
+    prints: line => app.until(`the app prints "${line}"`, () => app.output.includes(line)),
     until: (what, look) =>
       until(what, () => child.exitCode !== null || look(), PATIENCE_MS, 100)
         .then(found => (child.exitCode === null ? found : assert.fail('the app has ended')))
@@ -97,29 +97,124 @@ const nodeOfApp = () =>
     PATIENCE_MS,
   );
 
-async function hubotAnswers(t) {
-  const script = `export default robot => {
-    robot.respond(/ping (\\w+)/, response => response.reply('pong ' + response.match[1]));
-    console.log('The script is loaded');
-  };`;
-  const app = await startApp(t, 'hubot', 'Run Hubot', {
-    packages: ['@hubot-friends/hubot-slack', '@slack/web-api', 'hubot'],
-    files: { 'scripts/ping.mjs': script },
-  });
-  for (const line of ['Logged in as @hubot', 'The script is loaded'])
-    await app.until(`Hubot prints "${line}"`, () => app.output.includes(line));
-  const { room: direct } = await insist('POST /api/direct', { with: ['hubot'] });
-  await write('lobby', '@hubot ping all');
+const textsOf = async bot => (await messagesOf(bot)).map(({ text }) => text);
+
+const hubotScript = `export default robot => {
+  robot.respond(/ping (\\w+)/, response => response.reply('pong ' + response.match[1]));
+  console.log('The script is loaded');
+};`;
+
+async function hubotAnswers(app, name) {
+  await app.prints(`Logged in as @${name}`);
+  await app.prints('The script is loaded');
+  const { room: direct } = await insist('POST /api/direct', { with: [name] });
+  await write('lobby', `@${name} ping all`);
   await write(direct, 'ping me');
-  await app.until('Hubot answers', async () => (await messagesOf('hubot')).length >= 2);
+  await app.until('Hubot answers', async () => (await messagesOf(name)).length >= 2);
   assert.deepEqual(
-    Object.fromEntries((await messagesOf('hubot')).map(({ room, text }) => [room, text])),
+    Object.fromEntries((await messagesOf(name)).map(({ room, text }) => [room, text])),
     { lobby: '@kari: pong all', [direct]: 'pong me' },
   );
 }
 
+/* Its adapter loads two versions of @slack/web-api. */
+async function hubotRuns(t) {
+  const edit = text => text.replace(/^SLACK_\w+_TOKEN/gm, 'HUBOT_$&');
+  const cwd = await prepareApp('hubot', { 'scripts/ping.mjs': hubotScript }, { edit });
+  await hubotAnswers(startNode(t, cwd, recipe('Run Hubot')), 'hubot');
+}
+
+/* The manual of release 0.5.0 had this adapter. The long path names the version of the client that
+ * `npm install` gives Hubot. */
+async function releasedHubotRuns(t) {
+  const adapter = `
+    import '@hubot-friends/hubot-slack';
+    import { SlackBot } from '@hubot-friends/hubot-slack/src/Bot.mjs';
+    import { WebClient } from
+      '@hubot-friends/hubot-slack/node_modules/@slack/web-api/dist/index.js';
+
+    const { SLACK_BOT_TOKEN: botToken, SLACK_APP_TOKEN: appToken } = process.env;
+    const clientOptions = { slackApiUrl: process.env.SLACK_API_URL };
+    const web = new WebClient(botToken, { ...clientOptions, maxRequestConcurrency: 1 });
+    const options = { botToken, appToken, web, socketModeOptions: { clientOptions } };
+
+    export default { use: robot => new SlackBot(robot, options) };`;
+  const files = { 'scripts/ping.mjs': hubotScript, 'livetea.mjs': adapter };
+  const cwd = await prepareApp('veteran', files, { options: [] });
+  const args = ['--env-file=app.env', 'node_modules/hubot/bin/Hubot.mjs', '--file', 'livetea.mjs'];
+  await hubotAnswers(startNode(t, cwd, args), 'veteran');
+}
+
+/* The small buffer makes the library send several pieces, which split a word and its marks. */
+async function bolt4Streams(t) {
+  const source = `
+    import { App } from 'bolt-4';
+
+    const { SLACK_BOT_TOKEN: token, SLACK_APP_TOKEN: appToken } = process.env;
+    const app = new App({ token, appToken, socketMode: true });
+    app.event('app_mention', async ({ client, event }) => {
+      const stream = client.chatStream({ channel: event.channel, thread_ts: event.ts,
+        recipient_team_id: event.team, recipient_user_id: event.user, buffer_size: 4 });
+      for (const markdown_text of ['Tea is ', '**rea', 'dy** ', 'now'])
+        await stream.append({ markdown_text });
+      await stream.stop();
+      console.log('Streamed');
+    });
+    await app.start();
+    console.log('Connected');`;
+  const app = startNode(
+    t,
+    await prepareApp('kettle', { 'app.mjs': source }),
+    recipe('For Node.js'),
+  );
+  await app.prints('Connected');
+  const { number } = await write('lobby', '@kettle tea?');
+  await app.prints('Streamed');
+  const [answer] = await until('the answer is there', async () => {
+    const all = await messagesOf('kettle');
+    return all.length > 0 && all;
+  });
+  assert.equal(answer.thread, number);
+  const read = () => insist(`GET /api/rooms/lobby/messages/${answer.number}`);
+  await becomes(async () => (await read()).text, 'Tea is **ready** now');
+}
+
+/* Bolt checks the signatures. It fails on one event before it acknowledges that. */
+async function bridgeDelivers(t) {
+  const source = `
+    import { App } from '@slack/bolt';
+
+    const { SLACK_BOT_TOKEN: token, SLACK_SIGNING_SECRET: signingSecret } = process.env;
+    const app = new App({ token, signingSecret, processBeforeResponse: true });
+    app.event('app_mention', async ({ event, say }) => {
+      const word = event.text.split(' ')[1];
+      if (word === 'poison') throw new Error('poisoned');
+      await say(word);
+    });
+    await app.start(3000);`;
+  const edit = text => `${text}SLACK_SIGNING_SECRET=${randomUUID()}\n`;
+  const cwd = await prepareApp('porter', { 'app.mjs': source }, { edit });
+  const bridge = startNode(t, cwd, recipe('Run an app that takes events over HTTP'));
+  await bridge.prints('Connected');
+
+  // The app is down, and the node dies while the bridge holds these events.
+  for (const word of ['one', 'poison', 'two']) await write('lobby', `@porter ${word}`);
+  await bridge.prints('The app does not respond');
+  const first = await nodeOfApp();
+  await first.kill();
+  network.prefer(first.peers[0]);
+  await bridge.prints('Disconnected');
+  await write('lobby', '@porter three');
+
+  const app = startNode(t, cwd, recipe('For Node.js'));
+  await app.until('the app answers', async () => (await textsOf('porter')).includes('three'));
+  assert.deepEqual(await textsOf('porter'), ['one', 'two', 'three']);
+  await bridge.prints('with status 500\nSkipped Ev');
+}
+
 async function boltAnswers(t) {
-  const app = await startApp(t, 'parrot', 'Run a Bolt app', { packages: ['@slack/bolt'] });
+  const cwd = await prepareApp('parrot', { 'app.mjs': sourceOfParrot() });
+  const app = startNode(t, cwd, recipe('Run a Bolt app'));
   await app.until('the app is connected', () => /^Connected$/m.test(app.output));
   const { room: direct } = await insist('POST /api/direct', { with: ['parrot'] });
   const asked = [];
@@ -261,7 +356,13 @@ else if (apart(import.meta.url))
     );
     test('Hubot answers a mention and a direct message', limit, async t => {
       await network.heal();
-      await hubotAnswers(t);
+      await hubotRuns(t);
+    });
+    test('Hubot still runs with the adapter of release 0.5.0', limit, releasedHubotRuns);
+    test('Bolt 4 gets the address from slack-url.cjs, and streams an answer', limit, bolt4Streams);
+    test('the bridge keeps events in order while its app and its node fail', limit, async t => {
+      await bridgeDelivers(t);
+      await network.heal();
     });
     test('Caddy logs no ticket or token when its fallback fails', limit, logsNoSecret);
   });
