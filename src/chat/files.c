@@ -174,6 +174,14 @@ bool file_list_is_lawful(struct slice list)
     return list.len == 0;
 }
 
+size_t file_list_find(struct slice list, const struct file_id *id)
+{
+    struct file_info file;
+    for (size_t place = 0; file_list_next(&list, &file); place++)
+        if (!file.is_preview && memcmp(&file.id, id, sizeof *id) == 0) return place;
+    return SIZE_MAX;
+}
+
 bool file_list_is_in_time(struct slice list, int64_t at_ms)
 {
     struct file_info file;

@@ -103,6 +103,8 @@ void file_list_add(struct buf *list, const struct file_info *file);
 bool file_list_next(struct slice *rest, struct file_info *file);
 /* Finds a file by its place, counting from 0 and including previews. */
 bool file_list_at(struct slice list, uint64_t place, struct file_info *file);
+/* Returns the place of the file with this id, or SIZE_MAX. It finds no preview. */
+size_t file_list_find(struct slice list, const struct file_id *id);
 /* The rules never change. An empty list is lawful. */
 bool file_list_is_lawful(struct slice list);
 /* May an event with this time have these files? */

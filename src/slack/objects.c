@@ -244,6 +244,7 @@ void slack_begin_profile(const struct slack_writer *writer, const struct account
     struct buf *out = writer->out;
     json_open(out, "profile");
     if (writer->style != SLACK_FOR_TOOLS) slack_write_bot_id(writer, "bot_id", &account->id);
+    if (writer->style == SLACK_FOR_APPS) json_add_text(out, "team", slice_of(SLACK_TEAM_ID));
     json_add_text(out, "real_name", real_name(writer, account));
     json_add_text(out, "display_name", account_name(account));
     json_add_text(out, "real_name_normalized", real_name(writer, account));
@@ -310,35 +311,43 @@ static const char *media_type(const struct slack_writer *writer, const struct fi
     return media_view_of(file).type;
 }
 
-static void add_files(const struct slack_writer *writer, const struct event *message)
+void slack_begin_file(const struct slack_writer *writer, const char *key,
+                      const struct event *message, size_t place)
 {
     struct buf *out = writer->out;
+    struct file_info file = {.size = 0};
+    (void)file_list_at(message->files, place, &file);
+    LOCAL_BUF(url, CHAT_TEXT_MAX);
+    if (writer->style == SLACK_FOR_EXPORT) {
+        writer->add_path(&url, &file);
+    } else {
+        buf_add(&url, slice_from(writer->url));
+        event_add_files_path(&url, message);
+        buf_printf(&url, "/%zu", place);
+    }
+    json_open(out, key);
+    if (writer->style == SLACK_FOR_TOOLS)
+        json_add_hex(out, "id", &file.id, sizeof file.id);
+    else
+        slack_write_hex_id(out, "id", 'F', slice_make(&file.id, sizeof file.id));
+    json_add_text(out, "name", file.name);
+    if (writer->style != SLACK_FOR_TOOLS) json_add_text(out, "title", file.name);
+    json_add_text(out, "mimetype", slice_from(media_type(writer, &file)));
+    json_add_u64(out, "size", file.size);
+    json_add_text(out, "url_private", buf_slice(&url));
+    json_add_text(out, "url_private_download", buf_slice(&url));
+}
+
+static void add_files(const struct slack_writer *writer, const struct event *message)
+{
     struct file_info file;
-    json_open_array(out, "files");
+    json_open_array(writer->out, "files");
     for (size_t place = 0; file_list_at(message->files, place, &file); place++) {
         if (file.is_preview) continue;
-        LOCAL_BUF(url, CHAT_TEXT_MAX);
-        if (writer->style == SLACK_FOR_EXPORT) {
-            writer->add_path(&url, &file);
-        } else {
-            buf_add(&url, slice_from(writer->url));
-            event_add_files_path(&url, message);
-            buf_printf(&url, "/%zu", place);
-        }
-        json_open(out, NULL);
-        if (writer->style == SLACK_FOR_TOOLS)
-            json_add_hex(out, "id", &file.id, sizeof file.id);
-        else
-            slack_write_hex_id(out, "id", 'F', slice_make(&file.id, sizeof file.id));
-        json_add_text(out, "name", file.name);
-        if (writer->style != SLACK_FOR_TOOLS) json_add_text(out, "title", file.name);
-        json_add_text(out, "mimetype", slice_from(media_type(writer, &file)));
-        json_add_u64(out, "size", file.size);
-        json_add_text(out, "url_private", buf_slice(&url));
-        json_add_text(out, "url_private_download", buf_slice(&url));
-        buf_add_char(out, '}');
+        slack_begin_file(writer, NULL, message, place);
+        buf_add_char(writer->out, '}');
     }
-    buf_add_char(out, ']');
+    buf_add_char(writer->out, ']');
 }
 
 static void add_reactions(const struct slack_writer *writer, const struct changes *changes)

@@ -43,6 +43,9 @@ void slack_begin_channel(const struct slack_writer *writer, const char *key,
                          const struct room_card *card);
 void slack_begin_message(const struct slack_writer *writer, const char *key,
                          const struct event *message);
+/* The message must have a file at that place. */
+void slack_begin_file(const struct slack_writer *writer, const char *key,
+                      const struct event *message, size_t place);
 /* Also leaves the user's last member open, which is the profile. So it needs "}}". */
 void slack_begin_user(const struct slack_writer *writer, const char *key,
                       const struct account *account);

@@ -9,6 +9,7 @@
 
 enum { CLOCK_EVERY_BYTES = 64 * 1024 /* of events between two checks of the deadline */ };
 enum { ZONE_MAX_MS = 24 * 60 * 60 * 1000 /* no time zone is further from UTC */ };
+enum { FILE_EVENTS_MAX = 1000000 /* that the lookup of a file reads in each direction */ };
 
 /* Finds the message that an event shows, if the event is what the message's current text comes
  * from. */
@@ -165,4 +166,51 @@ int event_reader_find_slice(struct event_reader *reader, struct finding *finding
 bool finding_is_over(const struct finding *finding)
 {
     return finding->before == 0 || finding->limit == 0 || clock_ns() >= finding->deadline_ns;
+}
+
+/* ---- finding a file ---- */
+
+struct file_scan {
+    const struct account *account;
+    const struct file_id *id;
+    uint64_t left;  /* events that it may still read in this direction */
+    uint64_t found; /* number of the event with the file, or 0 */
+};
+
+static bool on_file_row(void *owner, uint64_t number, struct slice bytes)
+{
+    struct file_scan *scan = owner;
+    if (scan->left-- == 0) return false;
+    if (file_list_find(event_peek_files(bytes), scan->id) == SIZE_MAX ||
+        !reader_sees_room(scan->account, event_peek_room(bytes)))
+        return true;
+    scan->found = number;
+    return false;
+}
+
+static uint64_t events_to_read(uint64_t first, uint64_t end)
+{
+    return end - first < FILE_EVENTS_MAX ? end - first : FILE_EVENTS_MAX;
+}
+
+int event_reader_find_file(struct event_reader *reader, const struct account *account,
+                           const struct file_id *id, struct event *message, struct slice *bytes)
+{
+    struct changes changes;
+    int64_t upload_ms = file_id_time(id);
+    uint64_t first = times_first_from_steady(reader, upload_ms - FILE_SEND_MAX_MS);
+    uint64_t middle = times_first_from_steady(reader, upload_ms);
+    uint64_t end = times_first_from_steady(reader, upload_ms + FILE_SEND_MAX_MS + 1);
+    struct file_scan scan = {.account = account, .id = id, .left = events_to_read(middle, end)};
+    int rv = event_reader_rows(reader, middle, on_file_row, &scan);
+    /* The message is older than the id if the node that took the upload has a fast clock. */
+    scan.left = events_to_read(first, middle);
+    if (rv == 0 && scan.found == 0) rv = event_reader_back(reader, middle, on_file_row, &scan);
+    if (rv != 0) return rv;
+    if (scan.found == 0) return ERR_NOT_FOUND;
+    rv = event_reader_message(reader, scan.found, message, bytes);
+    if (rv != 0) return rv;
+    bool is_there =
+        !message->is_erased && changes_read(&changes, message->changes) && !changes.is_removed;
+    return is_there ? 0 : ERR_NOT_FOUND;
 }

@@ -6,6 +6,7 @@
  * those dates, and later edits.
  */
 #pragma once
+#include "chat/files.h"
 #include "store/search_filter.h"
 
 enum {
@@ -30,3 +31,9 @@ struct finding {
 int event_reader_find_slice(struct event_reader *reader, struct finding *finding);
 /* After a slice: has it reached the first event, the limit or the deadline? */
 bool finding_is_over(const struct finding *finding);
+
+/* Finds the message that has this file, or returns ERR_NOT_FOUND. It skips removed messages and the
+ * rooms that `account` may not read. A file's id has the time of its upload, so this reads only the
+ * events within a day of that time. It may take as long as a slice of a search. */
+int event_reader_find_file(struct event_reader *reader, const struct account *account,
+                           const struct file_id *id, struct event *message, struct slice *bytes);

@@ -58,6 +58,18 @@ uint64_t times_end_before(struct event_reader *reader, int64_t ms)
     return bisect(reader, 1, NUMBERS_END, ms);
 }
 
+uint64_t times_first_from_steady(struct event_reader *reader, int64_t ms)
+{
+    uint64_t end = NUMBERS_END;
+    struct slice list = event_reader_set_backs(reader);
+    ms -= set_backs_total_ms(list);
+    for (struct set_back back; set_backs_pop(&list, &back); end = back.number) {
+        if (back.to_ms < ms) return bisect(reader, back.number, end, ms);
+        ms += back.from_ms - back.to_ms;
+    }
+    return bisect(reader, 1, end, ms);
+}
+
 /* If the later date has returned before the earlier one had lasted a day, the earlier one was the
  * wrong one. `end` is the number of the next time_set_back. */
 static bool is_mistaken(struct event_reader *reader, const struct set_back *back, uint64_t end,

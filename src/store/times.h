@@ -23,6 +23,8 @@ int64_t set_backs_total_ms(struct slice list);
 uint64_t times_first_from(struct event_reader *reader, int64_t ms);
 /* Returns the number that follows the last event before `ms`. */
 uint64_t times_end_before(struct event_reader *reader, int64_t ms);
+/* Like times_first_from for a time that includes chat.set_back_ms, such as that of a file's id. */
+uint64_t times_first_from_steady(struct event_reader *reader, int64_t ms);
 
 /* Returns the latest time at which the event can really have happened. These times never fall. */
 int64_t times_corrected(struct event_reader *reader, const struct event *event, int64_t now_ms);

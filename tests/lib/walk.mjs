@@ -13,6 +13,7 @@ import path from 'node:path';
 import { top } from './cluster.mjs';
 import { request } from './http.mjs';
 import { Socket, View } from './phoenix.mjs';
+import { must } from './team.mjs';
 
 /* ---- the tables in the source ---- */
 
@@ -47,8 +48,8 @@ export const kinds = found(source('src/chat'), /X\(EVENT_\w+,\s*"(\w+)"/g);
 
 /* ---- placeholders ---- */
 
-// CHANNEL is the id that Slack apps have for the room KEY.
-const placeholders = /KEY|CHANNEL|TITLE|NUMBER|TS|LOGIN|NAME|MARK|SENDER|PICTURE/g;
+// CHANNEL is the id that Slack apps have for the room KEY, and FILE that of a file there.
+const placeholders = /KEY|CHANNEL|FILE|TITLE|NUMBER|TS|LOGIN|NAME|MARK|SENDER|PICTURE/g;
 export const hasPlaceholder = text => text.search(placeholders) >= 0;
 const fill = (text, values) => text.replace(placeholders, name => values[name]);
 const fillObject = (object, values) =>
@@ -67,6 +68,16 @@ function blanker(sent, values, twin) {
   return text =>
     patterns.length > 0 ? text.replace(new RegExp(patterns.join('|'), 'g'), 'SENT') : text;
 }
+
+/* Resolves to the value of FILE for the newest file in a room. `token` is a bot's that reads it. */
+export async function fileIn(node, token, room) {
+  const { messages } = await must(node, 'POST /api/conversations.history', `xoxb-${token}`, {
+    channel: room,
+  });
+  return messages.find(message => message.files).files[0].id;
+}
+/* The id of a missing file that was uploaded at the same time. */
+export const otherFile = id => id.slice(0, -8) + '0'.repeat(8);
 
 /* ---- sockets ---- */
 
@@ -104,7 +115,7 @@ const types = 'public_channel,private_channel,im,mpim';
 function queriesOf(pattern) {
   if (pattern === '/api/:method')
     return ['KEY', 'CHANNEL'].map(
-      id => `?channel=${id}&channel_id=${id}&ts=TS&message_ts=TS&types=${types}`,
+      id => `?channel=${id}&channel_id=${id}&ts=TS&message_ts=TS&file=FILE&types=${types}`,
     );
   return [
     '',

@@ -445,9 +445,43 @@ static void the_oldest_blocks_lose_their_filter_at_the_limit(void **state)
     search_filter_free(whole);
 }
 
+/* The chat accepts a message up to a day after its upload, and at any time before it. */
+static void a_file_is_looked_up_only_within_a_day_of_its_upload(void **state)
+{
+    static const struct {
+        int64_t upload_ms; /* from the message */
+        int status;
+    } cases[] = {{-DAY_IN_MS, 0}, {0, 0}, {DAY_IN_MS, 0}, {DAY_IN_MS + 1, ERR_NOT_FOUND}};
+    enum { COUNT = sizeof cases / sizeof *cases };
+    struct fixture *fixture = *state;
+    struct file_info files[COUNT];
+    struct event message;
+    struct slice bytes;
+    begin_team(fixture);
+    team_ms += DAY_IN_MS;
+    uint64_t first = fixture->count + 1;
+    for (size_t i = 0; i < COUNT; i++) {
+        LOCAL_BUF(list, FILE_LIST_MAX);
+        team_ms += DAY_IN_MS / 2;
+        files[i] = (struct file_info){.name = SLICE("tea.txt")};
+        file_id_make(&files[i].id, team_ms + cases[i].upload_ms, (uint8_t[10]){(uint8_t)i});
+        file_list_add(&list, &files[i]);
+        send(fixture, (struct command){.room = SLICE("tea"), .files = buf_slice(&list)});
+    }
+    append(fixture, 1, fixture->count);
+    struct event_reader *reader = begin_reading(fixture);
+    for (size_t i = 0; i < COUNT; i++) {
+        assert_int_equal(event_reader_find_file(reader, NULL, &files[i].id, &message, &bytes),
+                         cases[i].status);
+        if (cases[i].status == 0) assert_int_equal(message.number, first + i);
+    }
+    event_reader_close(reader);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        STORE_TEST(a_file_is_looked_up_only_within_a_day_of_its_upload),
         STORE_TEST(the_answers_are_those_of_a_plain_scan),
         STORE_TEST(a_foreign_private_room_makes_no_search_read_more),
         STORE_TEST(removed_and_deleted_texts_make_no_search_read_more),

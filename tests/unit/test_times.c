@@ -74,6 +74,13 @@ static void a_search_covers_each_stretch_that_has_its_dates(void **state)
         assert_int_equal(times_first_from(reader, DAY(day)), base + first);
         assert_int_equal(times_end_before(reader, DAY(day)), base + end);
     }
+    int steady = 0; /* the day plus all days that were set back */
+    for (size_t i = 1; i < COUNT; i++) {
+        if (days[i] < days[i - 1]) continue;
+        assert_int_equal(times_first_from_steady(reader, DAY(steady) + 1), base + i);
+        steady += days[i] - days[i - 1];
+        assert_int_equal(times_first_from_steady(reader, DAY(steady)), base + i);
+    }
     assert_int_equal(set_backs_total_ms(event_reader_set_backs(reader)), fixture->chat.set_back_ms);
     event_reader_close(reader);
 }

@@ -14,6 +14,7 @@ static const struct argument {
 } known[] = {
     {"attachments", LIST, "invalid_attachments"},
     {"blocks", LIST, "invalid_blocks_format"},
+    {"bot", TEXT, NULL},
     {"channel", TEXT, NULL},
     {"channel_id", TEXT, NULL},
     {"channels", TEXT, NULL},
@@ -22,6 +23,7 @@ static const struct argument {
     {"email", TEXT, NULL},
     {"error", TEXT, NULL},
     {"exclude_archived", FLAG, NULL},
+    {"file", TEXT, NULL},
     {"filename", TEXT, NULL},
     {"files", LIST, NULL},
     {"inclusive", FLAG, NULL},

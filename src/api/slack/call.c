@@ -34,8 +34,25 @@ struct slice call_text(const struct slack_call *call, const char *name)
 
 /* ---- responses ---- */
 
+/* Lists the scopes with which Slack would allow what this token may do. Some apps find the header
+ * only under its name in lower case. */
+static void add_scopes(const struct slack_call *call)
+{
+    struct buf *headers = &call->ctx->headers;
+    buf_add(headers, slice_of("x-oauth-scopes: assistant:write,chat:write,chat:write.customize,"
+                              "files:write,im:write,reactions:write,team:read"));
+    if (!account_is_guest(principal_reader(call->post.thread->accounts, &call->post.bot)))
+        buf_add(headers, slice_of(",chat:write.public"));
+    if (call->may_read)
+        buf_add(headers, slice_of(",app_mentions:read,channels:history,channels:read,files:read,"
+                                  "groups:history,groups:read,im:history,im:read,mpim:history,"
+                                  "mpim:read,reactions:read,users.profile:read,users:read"));
+    buf_add(headers, slice_of("\r\n"));
+}
+
 static void respond(struct slack_call *call, int status, uint32_t wait_ms)
 {
+    if (call->ctx->caller.has_token) add_scopes(call);
     if (status == 429 || status == 503) context_add_wait(call->ctx, wait_ms);
     context_end_json(call->ctx, status);
     call_free(call);

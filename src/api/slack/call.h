@@ -18,6 +18,7 @@ struct slack_call {
     struct post post;                   /* also has the bot and the room for other methods */
     struct buf *answer;                 /* an open JSON object; the method adds members */
     enum slack_id_style style;          /* of the ids in the answer */
+    bool may_read;                      /* the token was made with --read */
     uint64_t number;                    /* of the message that was found or sent */
     size_t limit;                       /* of the items on a page */
     size_t files_read;                  /* files.completeUploadExternal: those in post.files */
@@ -31,6 +32,7 @@ slack_method slack_open, slack_begin_upload, slack_complete_upload;
 slack_method slack_user_info, slack_list_rooms, slack_room_info, slack_history, slack_replies;
 slack_method slack_start_stream, slack_append_stream, slack_stop_stream;
 slack_method slack_list_users, slack_list_members, slack_set_status;
+slack_method slack_bot_info, slack_list_joined_rooms, slack_file_info;
 
 struct slack_call *call_new(struct request_context *ctx, const struct http_request *request);
 /* Empty if the argument is missing. */

@@ -1,11 +1,12 @@
-/* The two methods of Slack's Web API that upload files.
+/* The methods of Slack's Web API that upload and describe files.
  *
- * A file's id is its upload ticket (chat/file_tokens.h). Slack's clients ignore the response to the
+ * An upload's id is its ticket (chat/file_tokens.h). Slack's clients ignore the response to the
  * upload itself, so the node that completes it reads the type and the digest from the first and
  * the last piece. No node keeps any state but the bytes.
  */
 #include "api/slack/call.h"
 #include "chat/media.h"
+#include "node/worker/history.h"
 #include "node/worker/upload_rules.h"
 #include "slack/mrkdwn.h"
 
@@ -136,18 +137,23 @@ static void take_title(struct slack_call *call)
     if (title.len > 0) ticket_set_name(&call->ticket, buf_slice(&title));
 }
 
-static void read_next_file(struct slack_call *call)
+/* Sets call->ticket. Returns false unless this is the id of one of the bot's uploads. */
+static bool read_ticket(struct slack_call *call, struct slice id)
 {
     struct web_thread *thread = call->post.thread;
-    struct ticket *ticket = &call->ticket;
-    struct slice id = file_id_at(call, call->files_read);
     char decoded[TOKEN_MAX]; /* an app has the ticket in hex */
     if (id.len / 2 <= sizeof decoded && slack_read_hex_id(id, "F", decoded, id.len / 2))
         id = slice_make(decoded, id.len / 2);
+    return ticket_read(&call->ticket, &thread->keys, id, upload_now_ms(thread)) &&
+           call->ticket.payer == upload_begin(thread, &call->post.bot, slice_of("")).payer;
+}
+
+static void read_next_file(struct slack_call *call)
+{
+    const struct ticket *ticket = &call->ticket;
     if (call->files_read == json_count(json_get(call->arguments, "files"))) {
         send_files(call);
-    } else if (ticket_read(ticket, &thread->keys, id, upload_now_ms(thread)) &&
-               ticket->payer == upload_begin(thread, &call->post.bot, slice_of("")).payer) {
+    } else if (read_ticket(call, file_id_at(call, call->files_read))) {
         take_title(call);
         call->file = (struct file_info){
             .id = ticket->id, .size = ticket->size, .name = {ticket->name, ticket->name_len}};
@@ -179,4 +185,83 @@ void slack_complete_upload(struct slack_call *call)
         add_comment(call);
         read_next_file(call);
     }
+}
+
+/* ---- files.info ---- */
+
+static void fail_as_unknown(struct slack_call *call)
+{
+    call_fail(call, "file_not_found", "No message that the bot may read has this file.");
+}
+
+/* Slack lists the rooms of a file in one of three arrays, and its messages under "shares". */
+static void add_places(const struct slack_writer *writer, const struct room_card *card,
+                       const struct event *message)
+{
+    static const char *const lists[] = {"channels", "groups", "ims"};
+    struct buf *out = writer->out;
+    struct event parent;
+    bool is_private = room_is_private(card->key);
+    bool is_pair = card->state.people.len == 2 * sizeof(struct sender_id);
+    for (int i = 0; i < 3; i++) {
+        json_open_array(out, lists[i]);
+        if (i == is_private + is_pair) slack_write_room_id(writer, NULL, card);
+        buf_add_char(out, ']');
+    }
+    json_add_bool(out, "is_public", !is_private);
+    json_open(out, "shares");
+    json_open(out, is_private ? "private" : "public");
+    slack_write_room_id(writer, NULL, card);
+    buf_add(out, slice_of(":[{"));
+    slack_write_ts(out, "ts", ts_of(message));
+    if (writer->read(writer->owner, message->thread, &parent))
+        slack_write_ts(out, "thread_ts", ts_of(&parent));
+    buf_add(out, slice_of("}]}}"));
+}
+
+static void add_file(struct slack_call *call, const struct event *message)
+{
+    struct slack_writer writer = call_writer(call);
+    struct room_card card = call_card(call, message->room);
+    buf_add(&call->post.room, message->room);
+    slack_begin_file(&writer, "file", message, file_list_find(message->files, &call->file.id));
+    slack_write_user_id(&writer, "user", &message->sender_id);
+    json_add_u64(call->answer, "created", (uint64_t)message->at_ms / 1000);
+    add_places(&writer, &card, message);
+    buf_add(call->answer, slice_of("},\"comments\":[]"));
+}
+
+static void on_message(void *owner, const struct history_result *result)
+{
+    struct slack_call *call = owner;
+    context_update(call->ctx);
+    if (context_is_revoked(call->ctx)) {
+        call_fail(call, "token_revoked", "This token was revoked.");
+    } else if (result->outcome.status != 0) {
+        call_end(call, &result->outcome);
+    } else if (result->count == 0) {
+        fail_as_unknown(call);
+    } else {
+        add_file(call, &result->messages[0].event);
+        call_ok(call);
+    }
+}
+
+/* After an upload, some of Slack's clients ask for the file by the upload's id. */
+void slack_file_info(struct slack_call *call)
+{
+    struct slice text = call_text(call, "file");
+    struct file_id *id = &call->file.id;
+    struct history_asker asker = {.principal = &call->post.bot,
+                                  .client = context_client(call->ctx),
+                                  .done = on_message,
+                                  .owner = call};
+    if (read_ticket(call, text)) {
+        *id = call->ticket.id;
+    } else if (!slack_read_hex_id(text, "F", id, sizeof *id) &&
+               !slice_to_bytes(text, id, sizeof *id)) {
+        fail_as_unknown(call);
+        return;
+    }
+    history_find_file(call->post.thread, id, &asker);
 }

@@ -4,17 +4,35 @@
 #include "api/slack/arguments.h"
 #include "api/slack/call.h"
 #include "api/slack/token.h"
+#include "chat/account_rules.h"
 #include "node/worker/web_thread.h"
+
+static void add_team(struct slack_call *call, const char *id_key, const char *name_key)
+{
+    const struct config *config = call->post.thread->config;
+    buf_add(call->answer, slice_of(",\"url\":\""));
+    json_add_escaped(call->answer, slice_from(config->http.public_url));
+    buf_add(call->answer, slice_of("/\""));
+    json_add_text(call->answer, name_key, accounts_team(call->ctx->accounts, config->ui.title));
+    json_add_text(call->answer, id_key,
+                  slice_from(call->style == SLACK_FOR_APPS ? SLACK_TEAM_ID : "livetea"));
+}
+
+/* The domain is empty, because apps would make a link to DOMAIN.slack.com of it. */
+static void describe_team(struct slack_call *call)
+{
+    json_open(call->answer, "team");
+    buf_add(call->answer, slice_of("\"domain\":\"\",\"email_domain\":\"\",\"icon\":{}"));
+    add_team(call, "id", "name");
+    buf_add_char(call->answer, '}');
+    call_ok(call);
+}
 
 static void test_token(struct slack_call *call)
 {
     struct buf *answer = call->answer;
     struct slack_writer writer = call_writer(call);
-    buf_add(answer, slice_of(",\"url\":\""));
-    json_add_escaped(answer, slice_from(call->post.thread->config->http.public_url));
-    buf_add(answer, slice_of("/\",\"team\":\"Live Tea\""));
-    json_add_text(answer, "team_id",
-                  slice_from(call->style == SLACK_FOR_APPS ? SLACK_TEAM_ID : "livetea"));
+    add_team(call, "team_id", "team");
     json_add_text(answer, "user", principal_name(&call->post.bot));
     slack_write_user_id(&writer, "user_id", &writer.reader);
     slack_write_bot_id(&writer, "bot_id", &writer.reader);
@@ -43,12 +61,15 @@ static const struct method {
     slack_method *run;
     enum need need;
 } methods[] = {
+    {"agents.sessions.rename", slack_set_status, TOKEN},
+    {"agents.sessions.setStatus", slack_set_status, TOKEN},
     {"api.test", test_api, NO_TOKEN},
     {"apps.connections.open", slack_open_socket, READ_TOKEN},
     {"assistant.threads.setStatus", slack_set_status, TOKEN},
     {"assistant.threads.setSuggestedPrompts", slack_set_status, TOKEN},
     {"assistant.threads.setTitle", slack_set_status, TOKEN},
     {"auth.test", test_token, TOKEN},
+    {"bots.info", slack_bot_info, READ_TOKEN},
     {"chat.appendStream", slack_append_stream, POST},
     {"chat.delete", slack_delete, POST},
     {"chat.getPermalink", slack_permalink, TOKEN},
@@ -65,8 +86,11 @@ static const struct method {
     {"conversations.replies", slack_replies, READ_TOKEN},
     {"files.completeUploadExternal", slack_complete_upload, POST},
     {"files.getUploadURLExternal", slack_begin_upload, TOKEN},
+    {"files.info", slack_file_info, READ_TOKEN},
     {"reactions.add", slack_react, POST},
     {"reactions.remove", slack_react, POST},
+    {"team.info", describe_team, TOKEN},
+    {"users.conversations", slack_list_joined_rooms, READ_TOKEN},
     {"users.info", slack_user_info, READ_TOKEN},
     {"users.list", slack_list_users, READ_TOKEN},
     {"users.lookupByEmail", slack_user_info, READ_TOKEN},
@@ -105,6 +129,7 @@ void handle_slack(struct request_context *ctx, const struct http_request *reques
     LOCAL_BUF(token, SLACK_TOKEN_MAX);
     slack_token_add(&token, request, &ctx->match);
     if (bot_token_plain(buf_slice(&token)).len < token.len) call->style = SLACK_FOR_APPS;
+    call->may_read = bot_token_may_read(buf_slice(&token));
     if (method != NULL) call->method = method->name;
     if (method == NULL) {
         call_fail(call, "unknown_method", "Live Tea has only some of Slack's methods.");
@@ -116,7 +141,7 @@ void handle_slack(struct request_context *ctx, const struct http_request *reques
     } else if (method->need != NO_TOKEN && !ctx->caller.has_token) {
         call_fail(call, token.len > 0 ? "invalid_auth" : "not_authed",
                   "This needs a bot's token, as a Bearer header or in a form's field 'token'.");
-    } else if (method->need == READ_TOKEN && !bot_token_may_read(buf_slice(&token))) {
+    } else if (method->need == READ_TOKEN && !call->may_read) {
         call_fail(call, "missing_scope",
                   "This token may only write. To read, create one with 'livetea bots add NAME "
                   "--read'.");

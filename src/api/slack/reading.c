@@ -85,6 +85,30 @@ void slack_user_info(struct slack_call *call)
     call_ok(call);
 }
 
+/* As in Slack, a call without `bot` succeeds and returns nothing. */
+void slack_bot_info(struct slack_call *call)
+{
+    struct slack_writer writer = call_writer(call);
+    struct slice id = call_text(call, "bot");
+    const struct account *bot =
+        slack_find_user(writer.accounts, principal_reader(writer.accounts, &call->post.bot), id);
+    if (id.len == 0) {
+        call_ok(call);
+    } else if (!account_is_bot(bot)) {
+        call_fail(call, "bot_not_found", "There is no such bot.");
+    } else {
+        json_open(call->answer, "bot");
+        slack_write_bot_id(&writer, "id", &bot->id);
+        slack_write_user_id(&writer, "user_id", &bot->id);
+        slack_write_hex_id(call->answer, "app_id", 'A', slice_make(&bot->id, sizeof bot->id));
+        json_add_text(call->answer, "name", slice_from(bot->login));
+        json_add_bool(call->answer, "deleted", !bot->is_active);
+        buf_add(call->answer, slice_of(",\"updated\":0,\"icons\":{\"image_36\":\"\","
+                                       "\"image_48\":\"\",\"image_72\":\"\"}}"));
+        call_ok(call);
+    }
+}
+
 /* Lists the ids of a room's members, or all users if `room` is NULL. Accounts come in the order of
  * their ids. The operator and erased people have no login. */
 static void list_accounts(struct slack_call *call, const struct room_id *room)
@@ -183,8 +207,9 @@ static bool is_listed(const struct slack_call *call, const struct room_card *car
            !(card->state.is_archived && json_flag(call->arguments, "exclude_archived"));
 }
 
-/* Rooms come in the order of their ids, which no message or renaming changes between two pages. */
-void slack_list_rooms(struct slack_call *call)
+/* Lists the rooms that the bot may read. Unless `member` is NULL, they must also have that member.
+ * Rooms come in the order of their ids, which no message or renaming changes between two pages. */
+static void list_rooms(struct slack_call *call, const struct account *member)
 {
     struct room_card card, *cards = NULL;
     struct room_id from = {{0}};
@@ -199,6 +224,8 @@ void slack_list_rooms(struct slack_call *call)
         return;
     for (size_t capacity = 0; next_card(call->ctx, &place, &card);) {
         if (id_compare(&card.id, &from) < 0 || !is_listed(call, &card, types)) continue;
+        if (member != NULL && (!member->is_active || account_membership(member, &card.id) == NULL))
+            continue;
         cards = mem_room(cards, count, &capacity, sizeof card);
         cards[count++] = card;
     }
@@ -208,6 +235,23 @@ void slack_list_rooms(struct slack_call *call)
     if (place < count) from = cards[place].id;
     mem_free(cards);
     end_page(call, &from, place < count ? sizeof from : 0);
+}
+
+void slack_list_rooms(struct slack_call *call)
+{
+    list_rooms(call, NULL);
+}
+
+void slack_list_joined_rooms(struct slack_call *call)
+{
+    const struct accounts *accounts = call->ctx->accounts;
+    const struct account *bot = principal_reader(accounts, &call->post.bot);
+    struct slice id = call_text(call, "user");
+    const struct account *member = id.len == 0 ? bot : slack_find_user(accounts, bot, id);
+    if (member == NULL || member->role == ROLE_OPERATOR)
+        call_fail(call, "user_not_found", "There is no such user.");
+    else
+        list_rooms(call, member);
 }
 
 /* ---- messages ---- */

@@ -637,3 +637,53 @@ void history_search(struct web_thread *thread, const struct search_query *query,
     searching->search.zone = query->zone;
     history_await_level(thread, begin_search, searching);
 }
+
+/* ---- finding a file ---- */
+
+struct file_lookup {
+    struct request request;
+    struct accounts *accounts; /* the table that it began with; a reference */
+    struct file_id id;
+};
+
+/* On the pool. */
+static void look_up_file(void *owner, struct event_reader *reader, int status)
+{
+    struct file_lookup *lookup = owner;
+    struct request *request = &lookup->request;
+    const struct account *account = principal_reader(lookup->accounts, &request->principal);
+    struct event message;
+    struct slice bytes;
+    if (status == 0)
+        status = event_reader_find_file(reader, account, &lookup->id, &message, &bytes);
+    if (status == 0) keep_found(request, &message, bytes);
+    request->status = status == ERR_NOT_FOUND ? 0 : status;
+}
+
+static void end_file_lookup(void *owner)
+{
+    struct file_lookup *lookup = owner;
+    struct request *request = &lookup->request;
+    if (request->status != 0) request->result.outcome = history_unreadable();
+    if (request->result.count > 0 && !may_read_room(request->thread->accounts, &request->principal,
+                                                    request->messages[0].event.room))
+        drop_messages(request);
+    deliver(request);
+    accounts_unref(lookup->accounts);
+    mem_free(lookup);
+}
+
+void history_find_file(struct web_thread *thread, const struct file_id *id,
+                       const struct history_asker *asker)
+{
+    struct file_lookup *lookup = mem_new(sizeof *lookup);
+    struct request *request = &lookup->request;
+    request_init(request, thread, asker);
+    lookup->accounts = accounts_ref(thread->accounts);
+    lookup->id = *id;
+    if (background_search(thread->background, request->asker.client, look_up_file, end_file_lookup,
+                          lookup) == 0)
+        return;
+    request->result.outcome = history_busy();
+    background_later(thread->background, 0, end_file_lookup, lookup);
+}

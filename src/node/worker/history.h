@@ -12,6 +12,7 @@
  * Call these functions in the thread's loop.
  */
 #pragma once
+#include "chat/files.h"
 #include "chat/outcome.h"
 #include "chat/read_model.h"
 #include "node/worker/web_thread.h"
@@ -82,6 +83,11 @@ struct search_query {
  * others get their turn and no read of the store stays open for long. */
 void history_search(struct web_thread *thread, const struct search_query *query,
                     const struct history_asker *asker);
+
+/* Finds the stored message that has this file. The result has no message if that one is removed, or
+ * if the principal may not read it. */
+void history_find_file(struct web_thread *thread, const struct file_id *id,
+                       const struct history_asker *asker);
 
 /* ---- single events, read in the loop. For a room's message, see rooms_read ---- */
 

@@ -11,7 +11,7 @@ import { Site } from '../../lib/import_site.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
 import { addPerson, ask, must, operate } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
-import { Walk } from '../../lib/walk.mjs';
+import { Walk, fileIn, otherFile } from '../../lib/walk.mjs';
 
 const limit = { timeout: deadline(180_000) };
 let site, node, host, insider, guest, control, walk, secrets;
@@ -64,13 +64,14 @@ before(async () => {
     channel: 'backroom',
     text: 'classified',
   });
-  await must(node, 'POST /api/rooms', insider, { name: 'cellar' });
+  await must(node, 'POST /api/rooms', insider, { name: 'cellar', members: ['host'] });
   const { channel } = await call(asApp(control), 'conversations.info', { channel: 'cellar' });
 
   secrets = new RegExp(
     `hideaway|backroom|cellar|classified|insider|Isolde|stowaway|0SECRET1|${channel.id}|${stowaway.id}`,
     'i',
   );
+  const file = await fileIn(node, control.token, 'backroom');
   const valuesOf = (KEY, CHANNEL, LOGIN, SENDER) => ({
     KEY,
     TITLE: KEY,
@@ -79,6 +80,7 @@ before(async () => {
     SENDER,
     NUMBER: number,
     TS: ts,
+    FILE: file,
   });
   const otherId = id => id[0].padEnd(id.length, '7');
   let serial = 100_000; // the control creates the rooms that it names
@@ -95,6 +97,7 @@ before(async () => {
         otherId(real.SENDER),
       ),
       NUMBER: number - 1, // not a message
+      FILE: otherFile(file),
     }),
     secretsAt: () => secrets,
     partsOf: () => ({ room: ['KEY'], login: ['LOGIN'], sender: ['LOGIN'], name: ['LOGIN'] }),
@@ -126,8 +129,11 @@ function namingProbes(who) {
     ...['LOGIN', 'SENDER'].flatMap(id => [
       ['/api/users.info', { user: id }],
       ['/api/users.profile.get', { user: id }],
+      ['/api/users.conversations', { user: id }],
+      ['/api/bots.info', { bot: id }],
       ['/api/conversations.open', { users: id }],
     ]),
+    ['/api/users.conversations', { user: 'host' }],
     ['/api/users.lookupByEmail', { email: 'LOGIN@example.com' }],
     ['/api/direct', { with: ['LOGIN'] }],
   ].map(request =>
@@ -175,6 +181,10 @@ test('no route tells a guest bot a hidden room or person from a missing one', li
     written.filter(event => event.sender_id === guest.id),
     [],
   );
+  const scopesOf = async ({ token }) =>
+    (await ask(node, 'GET /api/team.info', token)).headers['x-oauth-scopes'];
+  assert.match(await scopesOf(control), /chat:write.public/);
+  assert.doesNotMatch(await scopesOf(guest), /chat:write.public/);
   assert.match(await must(node, 'GET /api/events', guest.token), /in the open/);
 });
 
@@ -249,7 +259,7 @@ test('an ordinary bot finds them in each of these ways', limit, async () => {
   for (const probe of [...namingProbes(control), ...echoProbes(control)])
     if (!(await finds(probe))) blind.push(probe.what);
   const open = new Set([
-    ...['events', 'me/events', 'rooms', 'search', 'users.list'],
+    ...['events', 'me/events', 'rooms', 'search', 'users.list', 'files.info'],
     ...['messages', 'members', 'files/NUMBER/0'].map(part => `rooms/KEY/${part}`),
     ...['list', 'info', 'members', 'history', 'replies'].map(name => `conversations.${name}`),
   ]);

@@ -14,10 +14,12 @@ import { Guest, addPerson, must, operate, startTeam } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 import {
   Walk,
+  fileIn,
   framesOf,
   hasPlaceholder,
   joinAt,
   kinds,
+  otherFile,
   pages,
   routes,
   sayEvents,
@@ -266,6 +268,7 @@ before(async () => {
   );
   const shared = {
     CHANNEL: channel.id,
+    FILE: await fileIn(node, bot.token, 'backroom'),
     NUMBER: first.number,
     TS: (Date.parse(first.at) / 1000).toFixed(6),
     PICTURE: Number(picture.split('/')[3]),
@@ -294,6 +297,7 @@ before(async () => {
         [...real.SENDER].reverse().join(''),
       ),
       CHANNEL: 'C'.padEnd(channel.id.length, '7'),
+      FILE: otherFile(real.FILE),
       NUMBER: noMessage,
       PICTURE: noMessage,
     }),
@@ -401,7 +405,7 @@ test("an app's prefix does not open Slack's methods to a guest's token", limit, 
     await assertFindsNothing(probesOf(prefix + customer.token));
   await assert.rejects(AppSocket.open(node, customer.token), /"ok":false/);
   const findings = (await walk.run(probesOf(`xoxb-${bot.token}`))).join();
-  for (const name of ['users.list', 'conversations.members'])
+  for (const name of ['users.list', 'conversations.members', 'users.conversations', 'files.info'])
     assert.match(findings, new RegExp(`/api/${name}\\S*  shows`));
 });
 

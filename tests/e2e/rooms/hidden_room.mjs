@@ -16,7 +16,7 @@ import { attribute, tags } from '../../lib/html.mjs';
 import { isAll } from '../../lib/scope.mjs';
 import { Guest, addPerson, enable, must, operate } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
-import { Walk, framesOf, joinAt, kinds, pages, routes, sayEvents, slackMethods, tell, viewEvents } from '../../lib/walk.mjs';
+import { Walk, fileIn, framesOf, joinAt, kinds, otherFile, pages, routes, sayEvents, slackMethods, tell, viewEvents } from '../../lib/walk.mjs';
 
 const limit = { timeout: deadline(120_000) };
 
@@ -83,9 +83,12 @@ before(async () => {
   secrets = new RegExp(['hideaway', 'classified', ...rooms.map(({ key }) => key.slice(1)), ...marks].join('|'), 'i');
   for (const room of rooms) await join(insider, `/${room.key}`);
   const noKey = `~${[...hideaway.key.slice(1)].reverse().join('')}`;
+  const file = await fileIn(node, relay.token, hideaway.key);
   walk = new Walk(node, {
-    hidden: rooms.map(({ key, title, number, ts }) => ({ KEY: key, CHANNEL: channelOf(key, key === direct.key ? 'D' : 'C'), TITLE: title, NUMBER: number, TS: ts })),
-    madeUp: real => ({ ...real, KEY: noKey, CHANNEL: channelOf(noKey, real.CHANNEL[0]), TITLE: 'nonesuch' }),
+    hidden: rooms.map(({ key, title, number, ts }) => ({ KEY: key, CHANNEL: channelOf(key, key === direct.key ? 'D' : 'C'), TITLE: title, NUMBER: number, TS: ts, FILE: file })),
+    madeUp: real => ({ ...real, KEY: noKey, CHANNEL: channelOf(noKey, real.CHANNEL[0]), TITLE: 'nonesuch', FILE: otherFile(file) }),
+    moreOf: (method, where) => (method === 'GET' && where === '/api/users.conversations'
+      ? ['insider', 'friend', 'relay'].map(user => `?user=${user}&types=private_channel,im,mpim`) : []),
     secretsAt: where => (listsPeople.test(where) ? secrets : new RegExp(`${secrets.source}|insider`, 'i')),
     partsOf: (pattern, who) => ({ room: ['KEY', 'lobby'], sender: ['nobody'], login: pattern.includes(':room') ? [who.login, 'friend', 'nobody'] : ['nobody'] }),
   });
@@ -189,6 +192,7 @@ test('a member finds the secrets with the same requests', limit, async () => {
   assert.match(findings, /"text":"needle classified first"/);
   const ofBot = await search(walk.routeProbes(relay, ['GET']).filter(({ name }) => name === 'GET /api/:method'));
   for (const name of ['list', 'info', 'history', 'replies']) assert.match(ofBot, new RegExp(`/api/conversations.${name}\\S*  shows`));
+  for (const request of ['files.info', 'users.conversations\\?user=insider']) assert.match(ofBot, new RegExp(`/api/${request}\\S*  shows`));
 });
 
 const slackProbes = (who, methods) => walk.routeProbes(who, methods).filter(({ name }) => name.endsWith(' /api/:method'));
@@ -198,7 +202,7 @@ test("no method shows a hidden room to an app's token, unless its bot is a membe
   const methods = ['info', 'history', 'replies', 'members'].map(name => `conversations.${name}`);
   for (const who of [relay, asApp(relay)]) {
     const findings = (await walk.run(slackProbes(who, ['GET']).filter(({ input }) => input.includes('CHANNEL')))).join('\n');
-    for (const name of [...methods, 'chat.getPermalink', 'assistant.threads.setStatus']) assert.match(findings, new RegExp(`/api/${name}\\S*  differs`));
+    for (const name of [...methods, 'chat.getPermalink', 'assistant.threads.setStatus', 'agents.sessions.setStatus', 'agents.sessions.rename', 'files.info']) assert.match(findings, new RegExp(`/api/${name}\\S*  differs`));
   }
 });
 

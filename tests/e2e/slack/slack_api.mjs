@@ -256,7 +256,7 @@ test('conversations.open and a person\'s id lead to the direct conversation', li
 });
 
 test('only a bot\'s read token reads, and api.test needs none', limit, async () => {
-  for (const method of ['conversations.list', 'conversations.info', 'conversations.history', 'conversations.replies', 'users.info', 'users.lookupByEmail', 'users.list', 'users.profile.get', 'conversations.members']) {
+  for (const method of ['conversations.list', 'conversations.info', 'conversations.history', 'conversations.replies', 'users.info', 'users.lookupByEmail', 'users.list', 'users.profile.get', 'conversations.members', 'users.conversations', 'bots.info', 'files.info']) {
     await fails(slack.apiCall(method, { channel: 'ops', user: 'kari' }), 'missing_scope');
     await fails(clientOf(kari).apiCall(method, { channel: 'ops', user: 'kari' }), 'invalid_auth');
   }

@@ -1,11 +1,14 @@
 // A token with "xoxb-" gets ids in Slack's shapes, and every token can send them back.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { LogLevel, WebClient } from '@slack/web-api';
 import { Cluster } from '../../lib/cluster.mjs';
+import { sendFiles } from '../../lib/files.mjs';
 import { assertError, postForm, postJson, request } from '../../lib/http.mjs';
 import { goOffline } from '../../lib/offline.mjs';
-import { addPerson, ask, enable, must, operate } from '../../lib/team.mjs';
+import { Guest, addPerson, ask, enable, must, operate } from '../../lib/team.mjs';
 import { deadline } from '../../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);
@@ -145,6 +148,8 @@ describe('ids for apps', { skip, timeout: deadline(120_000) }, () => {
         'chat.postMessage',
         'conversations.members',
         'assistant.threads.setStatus',
+        'agents.sessions.setStatus',
+        'agents.sessions.rename',
       ]) {
         const [one, other] = await Promise.all(
           ids.map(channel => call(method, { channel, channel_id: channel, text: 'x' })),
@@ -196,6 +201,96 @@ describe('ids for apps', { skip, timeout: deadline(120_000) }, () => {
         );
     });
 
+    test('a framework learns the team, its bot and its scopes at the start', async () => {
+      const browser = await new Guest(node).signIn('kari');
+      await browser.open('/-/admin');
+      await browser.post({ do: 'name-team', team: 'Tea "Shop"' });
+      const { team } = await app.team.info();
+      assert.deepEqual([team.id, team.name, team.domain], [me.team_id, 'Tea "Shop"', '']);
+      assert.equal((await app.auth.test()).team, team.name);
+      assert.equal((await app.users.info({ user: 'kari' })).user.profile.team, team.id);
+      const { bot } = await app.bots.info({ bot: me.bot_id });
+      assert.deepEqual(
+        [bot.id, bot.user_id, bot.name, bot.deleted],
+        [me.bot_id, me.user_id, 'helper', false],
+      );
+      assert.match(bot.app_id, shape('A'));
+      for (const id of ['kari', 'B0'])
+        assert.equal((await call('bots.info', { bot: id })).error, 'bot_not_found');
+      assert.deepEqual(await call('agents.sessions.rename', { channel_id: early }), { ok: true });
+
+      const scopesOf = async key => {
+        const [response] = await once(
+          http.get(`${node.url}/api/api.test`, {
+            headers: { authorization: `Bearer ${key}` },
+          }),
+          'response',
+        );
+        const place = response.resume().rawHeaders.indexOf('x-oauth-scopes');
+        return place < 0 ? '' : response.rawHeaders[place + 1];
+      };
+      const poster = await operate(cluster, 'POST /api/bots', { name: 'poster' });
+      assert.match(await scopesOf(token), /chat:write,.*files:read/);
+      assert.match(await scopesOf(poster.token), /chat:write,/);
+      assert.doesNotMatch(await scopesOf(poster.token), /history|(files|users):read/);
+      assert.equal(await scopesOf('wrong'), '');
+    });
+
+    test("users.conversations lists a user's rooms that the bot may read", async () => {
+      await addPerson(cluster, 'mei');
+      await newRoom('shared', { private: true, members: ['mei', 'helper'] });
+      await newRoom('unshared', { private: true, members: ['mei'] });
+      await newRoom('open', { members: ['mei'] });
+      const namesOf = async user => {
+        const options = { user, types: 'public_channel,private_channel', limit: 1 };
+        const names = [];
+        for await (const page of app.paginate('users.conversations', options))
+          names.push(...page.channels.map(one => one.name));
+        return names.filter(name => /shared|open/.test(name)).sort();
+      };
+      assert.deepEqual(await namesOf(await userId('mei')), ['open', 'shared']);
+      assert.deepEqual(await namesOf(undefined), ['shared']);
+      const { channels } = await app.users.conversations({ types: 'im' });
+      assert.deepEqual(
+        channels.map(one => one.user),
+        [await userId('kari')],
+      );
+      assert.equal((await call('users.conversations', { user: 'nobody' })).error, 'user_not_found');
+    });
+
+    test('files.info finds a file only while the bot can read its message', async () => {
+      const room = await newRoom('papers', { private: true, members: ['helper'] });
+      const share = async key => {
+        await sendFiles(node, key, { 'a.txt': 'a', 'b.txt': 'b' }, { token: kari });
+        return (await history(key))[0];
+      };
+      const { ts, files } = await share(room);
+      const channel = await idOf(room);
+      const { file } = await app.files.info({ file: files[1].id });
+      assert.deepEqual({ ...file, ...files[1] }, file);
+      assert.deepEqual(
+        [file.user, file.channels, file.groups, file.shares],
+        [await userId('kari'), [], [channel], { private: { [channel]: [{ ts }] } }],
+      );
+      const plain = (await history(room, tool))[0].files[0];
+      assert.equal((await tool.files.info({ file: plain.id })).file.name, 'a.txt');
+
+      const upload = { channel_id: early, filename: 'own.txt', content: 'tea' };
+      const [own] = (await tool.files.uploadV2({ ...upload, token })).files[0].files;
+      assert.equal((await tool.files.info({ file: own.id })).file.name, 'own.txt');
+
+      const missing = await call('files.info', { file: `F${'0'.repeat(32)}` });
+      assert.equal(missing.error, 'file_not_found');
+      const [removed] = await history(early);
+      await app.chat.delete({ channel: early, ts: removed.ts });
+      await must(node, `DELETE /api/rooms/${room}/members/helper`, kari);
+      const deleted = await share(await newRoom('bin'));
+      await must(node, 'POST /api/rooms/bin/delete', kari, { confirm: true });
+      const gone = [removed, deleted, { files }].map(message => message.files[0].id);
+      for (const id of [...gone, '', 'F', `F${'F'.repeat(32)}`])
+        assert.deepEqual(await call('files.info', { file: id }), missing, id);
+    });
+
     test('users and members come in pages, without erased people', async () => {
       const channel = await newRoom('crew', { private: true });
       for (const login of ['left', 'erased']) await addPerson(cluster, login);
@@ -210,6 +305,8 @@ describe('ids for apps', { skip, timeout: deadline(120_000) }, () => {
         'helper false',
         'kari false',
         'left true',
+        'mei false',
+        'poster false',
       ]);
       for (const { id, profile } of users)
         assert.deepEqual((await app.users.profile.get({ user: id })).profile, profile);
