@@ -194,7 +194,7 @@ bool text_has_controls(struct slice text)
     return false;
 }
 
-static void add_point(struct buf *out, uint32_t point)
+void text_add_point(struct buf *out, uint32_t point)
 {
     utf8proc_uint8_t bytes[4];
     utf8proc_ssize_t len = utf8proc_encode_char((utf8proc_int32_t)point, bytes);
@@ -256,7 +256,7 @@ static bool add_name(struct buf *out, struct slice composed)
         if (unseen_is(point) && !unseen_is_needed(before, point, text_next(&ahead))) continue;
         if (gap && out->len > start) buf_add_char(out, ' ');
         gap = false;
-        add_point(out, point);
+        text_add_point(out, point);
         if (!unseen_ignores(point)) before = point;
         if (point != BLACK_FLAG) continue;
         size_t letters = flag_letters(composed);
@@ -341,7 +341,7 @@ static bool add_room(struct buf *out, struct slice composed)
         bool sign =
             point == '-' || point == '_' || point == '.' || is_mark(point) || text_is_geresh(point);
         if (!is_letter(point) && !(sign && out->len > 0)) return false;
-        add_point(out, point);
+        text_add_point(out, point);
     }
     return true;
 }
@@ -453,7 +453,7 @@ static uint32_t add_initial(struct buf *out, struct slice word)
 {
     struct slice grapheme = next_grapheme(&word);
     uint32_t point = text_next(&grapheme);
-    add_point(out, (uint32_t)utf8proc_totitle((utf8proc_int32_t)point));
+    text_add_point(out, (uint32_t)utf8proc_totitle((utf8proc_int32_t)point));
     buf_add(out, grapheme);
     return point;
 }
@@ -470,7 +470,7 @@ void text_initials(struct buf *out, struct slice name)
     uint32_t first = add_initial(out, name);
     if (last.len == 0 || !is_letter(first)) return;
     struct slice letters = last;
-    if (unseen_is_needed(first, NON_JOINER, text_next(&letters))) add_point(out, NON_JOINER);
+    if (unseen_is_needed(first, NON_JOINER, text_next(&letters))) text_add_point(out, NON_JOINER);
     add_initial(out, last);
 }
 

@@ -12,6 +12,8 @@ bool text_valid(struct slice text);
 /* Removes the first code point and returns it. Returns U+FFFD for an invalid byte
  * and 0 at the end. */
 uint32_t text_next(struct slice *rest);
+/* Appends a valid code point. */
+void text_add_point(struct buf *out, uint32_t point);
 
 /* Counts code points. `text` is valid. */
 size_t text_code_points(struct slice text);

@@ -10,12 +10,13 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "slack/emoji.h"
+#include "slack/markdown.h"
 
 enum {
     EMOJI_NAME_MAX = 64, /* bytes */
     COLOUR_CODE_MAX = 64,
-    WORD_MAX = ROOM_MAX + 8,     /* a group's name, and what shows whether the name goes on */
-    IN_QUOTE = 2 * SLACK_IN_CODE /* a syntax: after ">>>" */
+    WORD_MAX = ROOM_MAX + 8,    /* a group's name, and what shows whether the name goes on */
+    IN_QUOTE = 2 * SLACK_IN_ROW /* a syntax: after ">>>" */
 };
 
 struct scan {
@@ -153,18 +154,27 @@ static size_t take_address(const struct scan *scan)
 {
     size_t len = 0;
     if (!slice_starts(scan->rest, slice_of("://"))) return 0;
-    /* Other schemes make no link, so a quoted "@all" in them would be a mention. */
-    bool ends_at_sign = scan->text->is_quoting && !follows(scan, "http") && !follows(scan, "https");
+    /* A quoted "@all" would be a mention where our markup sees no link: with another scheme,
+     * without a host, or after a sign that may end the link. */
+    bool is_link = (follows(scan, "http") || follows(scan, "https")) &&
+                   text_is_alnum(char_at(scan->rest, strlen("://")));
     while (len < scan->rest.len && (unsigned char)scan->rest.at[len] > ' ' &&
            !ascii_is_one_of(scan->rest.at[len], "<>`\"")) {
         struct slice rest = slice_skip(scan->rest, len);
-        if (ends_at_sign && (slice_take(&rest, "@") || slice_take(&rest, "＠"))) break;
+        if ((unsigned char)rest.at[0] >= 0x80 || ascii_is_one_of(rest.at[0], ")]}'\\^|&"))
+            is_link = false;
+        if (scan->text->is_quoting && !is_link &&
+            (slice_take(&rest, "@") || slice_take(&rest, "＠")))
+            break;
         len++;
     }
-    if (has(scan, SLACK_ENTITIES))
-        add_unescaped(scan->text->out, slice_first(scan->rest, len));
-    else
-        buf_add(scan->text->out, slice_first(scan->rest, len));
+    struct slice address = slice_first(scan->rest, len);
+    LOCAL_BUF(plain, len);
+    if (has(scan, SLACK_SPANS)) {
+        slack_markdown_add_address(&plain, address);
+        address = buf_slice(&plain);
+    }
+    (has(scan, SLACK_ENTITIES) ? add_unescaped : buf_add)(scan->text->out, address);
     return len;
 }
 
@@ -414,21 +424,6 @@ static size_t take_literal(const struct scan *scan)
     return run;
 }
 
-/* "## Title" in Markdown */
-static size_t take_heading(const struct scan *scan)
-{
-    size_t level = 0, start = scan->text->out->len;
-    if (!has(scan, SLACK_HEADINGS) || !begins_line(scan)) return 0;
-    while (char_at(scan->rest, level) == '#')
-        level++;
-    if (char_at(scan->rest, level) != ' ') return 0;
-    struct slice line = slice_first(scan->rest, slice_find(scan->rest, '\n'));
-    slack_mrkdwn_add(scan->text, slice_trim(slice_skip(line, level)),
-                     scan->syntax & ~(unsigned)SLACK_HEADINGS);
-    if (slice_find(line, '*') == line.len) slack_text_style(scan->text, start, SLACK_BOLD);
-    return line.len;
-}
-
 /* ---- strings ---- */
 
 static size_t take_outside_code(const struct scan *scan)
@@ -438,7 +433,6 @@ static size_t take_outside_code(const struct scan *scan)
     case '`': return take_code(scan);
     case '\xef': /* may begin a wide "@" */
     case '@': return take_name(scan);
-    case '#': return take_heading(scan);
     case ':': return char_at(scan->rest, 1) == '/' ? take_address(scan) : take_emoji(scan);
     case '*':
     case '~':
@@ -463,15 +457,22 @@ static size_t take(const struct scan *scan)
 void slack_mrkdwn_add(struct slack_text *text, struct slice words, unsigned syntax)
 {
     static const bool is_special[256] = {
-        ['\033'] = true, ['<'] = true, ['&'] = true, ['>'] = true, ['`'] = true, ['@'] = true,
-        ['#'] = true,    [':'] = true, ['*'] = true, ['~'] = true, ['_'] = true, [0xef] = true};
+        ['\033'] = true, ['<'] = true,  ['&'] = true, ['>'] = true, ['`'] = true,
+        ['@'] = true,    [':'] = true,  ['*'] = true, ['~'] = true, ['_'] = true,
+        [0xef] = true,   ['\\'] = true, ['['] = true, ['!'] = true, ['|'] = true};
+    if ((syntax & SLACK_LINES) != 0) {
+        slack_markdown_add(text, words, (syntax & ~(unsigned)SLACK_LINES) | SLACK_SPANS);
+        return;
+    }
+    struct markdown_line line = {.text = text, .all = words, .syntax = syntax};
     struct scan scan = {.text = text, .all = words, .rest = words, .syntax = syntax};
     /* Tools mention people here by their login. In an export, every mention is a reference. */
     if (text->options.is_export) scan.syntax |= SLACK_QUIET;
     if (has(&scan, SLACK_REFERENCES) && words.len > 0)
         scan.last_close = memrchr(words.at, '>', words.len);
     while (scan.rest.len > 0) {
-        size_t len = take(&scan);
+        size_t len = has(&scan, SLACK_SPANS) ? slack_markdown_take(&line, scan.rest) : 0;
+        if (len == 0) len = take(&scan);
         if (len == 0) {
             len = 1;
             while (len < scan.rest.len && !is_special[(unsigned char)scan.rest.at[len]])

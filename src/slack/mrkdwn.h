@@ -9,14 +9,16 @@ enum slack_syntax {
     SLACK_EMOJI = 2,      /* :tea: */
     SLACK_REFERENCES = 4, /* <https://tea.example|a link>, <@U1>, <!here> */
     SLACK_MARKS = 8,      /* *bold*, ~struck~, >>> */
-    SLACK_HEADINGS = 16,  /* # Title */
+    SLACK_LINES = 16,     /* all of Markdown (markdown.h) */
     SLACK_LITERAL = 32,   /* what looks like our marks must be shown as it is */
     SLACK_QUIET = 64,     /* a bare @name mentions nobody, so it becomes code */
     SLACK_IN_BOLD = 128,  /* the caller makes all of it bold */
     SLACK_IN_CODE = 256,  /* the caller makes all of it code */
+    SLACK_SPANS = 512,    /* the forms within a line of Markdown */
+    SLACK_IN_ROW = 1024,  /* that line is a row of a table */
 
     SLACK_MRKDWN = SLACK_ENTITIES | SLACK_EMOJI | SLACK_REFERENCES | SLACK_MARKS,
-    SLACK_MARKDOWN = SLACK_ENTITIES | SLACK_EMOJI | SLACK_REFERENCES | SLACK_HEADINGS,
+    SLACK_MARKDOWN = SLACK_ENTITIES | SLACK_EMOJI | SLACK_REFERENCES | SLACK_LINES,
     SLACK_RAW = SLACK_LITERAL | SLACK_QUIET,
     SLACK_PLAIN = SLACK_RAW | SLACK_ENTITIES | SLACK_EMOJI
 };

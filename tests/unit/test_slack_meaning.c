@@ -22,7 +22,8 @@ struct example {
     const char *payload, *expected;
 };
 
-#define TEXT(words)               "{'text':'" words "'}"
+#define TEXT(words)     "{'text':'" words "'}"
+#define MARKDOWN(words) "{'markdown_text':'" words "'}"
 #define LITERAL(words)            "{'mrkdwn':false,'text':'" words "'}"
 #define ATTACHMENT(members)       "{'attachments':[{" members "}]}"
 #define BLOCKS(blocks)            "{'blocks':[" blocks "]}"
@@ -112,6 +113,68 @@ static void values_stay_with_their_labels(void **state)
     CHECK(AS_TEXT, examples);
 }
 
+static void markdown_has_our_blocks(void **state)
+{
+    static const struct example examples[] = {
+        {MARKDOWN("a | b\\n:-:|--:\\n1 | x\\\\|y<br>z\\nafter"), "| a | b\n| :-:|--:\n| 1 | x\\|y z\nafter"},
+        {MARKDOWN("  |a|b|\\r\\n  |-|-|\\r\\n  |*c*|<https://a.example|d> &#124;|"),
+         "|a|b|\n|-|-|\n| *c* |[d](https://a.example) \\||"},
+        {MARKDOWN("a | b\\nc"), "a | b\nc"},
+        {MARKDOWN("# a #\\n###### **b** c\\n## C#\\n#ops\\n\\nd\\n===\\ne\\n---"),
+         "**a**\n**b c**\n**C#**\n#ops\n\n**d**\n**e**"},
+        {MARKDOWN("a\\nb\\n---\\n* * *\\n___"), "a\nb\n──────────\n──────────\n──────────"},
+        {MARKDOWN("+ a\\n    *   b\\n        1.  c\\n    * d\\n      more\\n+ [ ] e\\n+ [x] f\\n1) ### g"),
+         "- a\n  * b\n    1. c\n  * d\n      more\n- ☐ e\n- ☑ f\n1) **g**"},
+        {MARKDOWN(">[!NOTE]\\n>__a__\\n>\\n>> b\\n> + c\\n\\n>5 ms"), "> **NOTE**\n> **a**\n> \n> > b\n> - c\n\n>5 ms"},
+        {MARKDOWN("~~~py title=a\\n# \\\\* &lt; :tea:\\n~~~\\n__b__"), "```py\n# \\* &lt; :tea:\n```\n**b**"},
+        {MARKDOWN("1. a\\n   ```mermaid\\n   b\\n     c\\n   ```\\n2. d"), "1. a\n```\nb\n  c\n```\n2. d"},
+        {MARKDOWN("````md\\n```\\na\\n````"), "```md\n``" SLACK_JOINER "`\na\n```"},
+        {MARKDOWN("Run: ```\\na\\nb```\\n```ls -l\\nopen"), "Run:\n```\na\nb\n```\n```\nls -l\nopen\n```"},
+        {MARKDOWN("a\\n\\n    b\\\\*\\n\\n    c\\n\\nd\\\\\\ne\\\\"), "a\n\n```\nb\\*\n\nc\n```\n\nd\ne\\"}};
+    (void)state;
+    CHECK(AS_TEXT, examples);
+}
+
+static void markdown_has_our_spans(void **state)
+{
+    static const struct example texts[] = {
+        {MARKDOWN("snake\\\\_case 5 \\\\* 3 \\\\$4 C:\\\\Users a\\\\\\\\b `\\\\* &amp;`"),
+         "snake_case 5 * 3 $4 C:\\Users a\\b `\\* &amp;`"},
+        {MARKDOWN("[a](https://a.example/b_(c) \\u0022Title\\u0022) ![d](<https://a.example/e f>)"),
+         "[a](https://a.example/b_(c)) [d](https://a.example/e%20f)"},
+        {MARKDOWN("[https://a.example](https://a.example) ![](https://a.example/b) https://a.example/\\\\_c"),
+         "https://a.example https://a.example/b https://a.example/_c"},
+        {MARKDOWN("<https://a.example> <kari@a.example> <b> a[0](x) [@kari](https://a.example)"),
+         "https://a.example kari@a.example <b> a[0](x) [`@kari`](https://a.example)"},
+        {MARKDOWN("&quot;&copy;&#65;&#x1F375;&amp;lt; &#0; &#xd800; &#99999999; &nope;"),
+         "\"©A🍵&lt; &#0; &#xd800; &#99999999; &nope;"},
+        {MARKDOWN("__init__.py a__b__ 2**3 and 4**5 :white_check_mark: <!here>"),
+         "__init__.py a__b__ 2**3 and 4**5 ✅ @here"}};
+    static const struct example pages[] = {
+        {MARKDOWN("\\\\*a\\\\* \\\\*\\\\*b\\\\*\\\\* \\\\_c\\\\_ \\\\~\\\\~d\\\\~\\\\~ &#42;e&#42;"), "*a* **b** _c_ ~~d~~ *e*"},
+        {MARKDOWN("1\\\\. a\\n\\\\- b\\n\\\\* c\\n\\\\> d\\n\\\\## e \\\\@all \\\\#ops"), "1. a\n- b\n* c\n&gt; d\n## e @all #ops"},
+        {MARKDOWN("\\\\`a\\\\`"), "\u200c`a\u200c`"},
+        {MARKDOWN("__a__ *b* ~~c~~ ___d___"), "<strong>a</strong> <em>b</em> <del>c</del> <strong><em>d</em></strong>"},
+        {MARKDOWN("**/etc** **Note:**a **b *c* d** **\\\\*e**"),
+         "<strong>/etc</strong> <strong>Note:</strong>a <strong>b <em>c</em> d</strong> <strong>*e</strong>"},
+        {MARKDOWN("a`b` —`/c` `` `d` ``"), "a <code>b</code> — <code>/c</code> <code> `d` </code>"}};
+    (void)state;
+    CHECK(AS_TEXT, texts);
+    CHECK(AS_HTML, pages);
+}
+
+#define QUOTED(words) ATTACHMENT("'blocks':[{'type':'markdown','text':'" words "'}]")
+
+static void quoted_markdown_mentions_no_crowd(void **state)
+{
+    static const struct example examples[] = {
+        {QUOTED("@all @&#97;ll &#64;all @a&#108;l"), "@all @all @all @all"},
+        {QUOTED("# @**all** **@**all **@a**ll"), "<strong>@all @all @all</strong>"},
+        {QUOTED("` a ``@all``\\n→`/ @all`"), "\u200c` a <code>@all</code>\n→ <code>/ @all</code>"}};
+    (void)state;
+    CHECK(AS_HTML, examples);
+}
+
 static void colours_become_circles(void **state)
 {
     static const char *const colours[][2] = {
@@ -156,6 +219,8 @@ static void only_mentions_mention(void **state)
     static const struct example examples[] = {
         {TEXT("Fire<!channel>now <!group> <!here|here>"), "Fire @channel now @channel @here"},
         {TEXT("@kari, see <https://x.example|ask @here>"), "@kari, see [ask `@here`](https://x.example)"},
+        {ATTACHMENT("'text':'(http://x.example)@all http://x.example/@all'"),
+         "(http://x.example)@" SLACK_JOINER "all http://x.example/@all"},
         {LITERAL("<!here> at @babel/core. a@b.example @5"), "@here at `@babel/core`. a@b.example @5"},
         {LITERAL("ל@all ＠ａｌｌ！"), "ל `@all` `＠ａｌｌ`！"},
         {LINE(WORDS("@all ") ",{'type':'broadcast','range':'channel'}," WORDS("s")), "`@all` @channel s"}};
@@ -262,6 +327,9 @@ static void emoji(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(values_stay_with_their_labels),
+                                       cmocka_unit_test(markdown_has_our_blocks),
+                                       cmocka_unit_test(markdown_has_our_spans),
+                                       cmocka_unit_test(quoted_markdown_mentions_no_crowd),
                                        cmocka_unit_test(colours_become_circles),
                                        cmocka_unit_test(code_addresses_and_signs_stay),
                                        cmocka_unit_test(only_mentions_mention),

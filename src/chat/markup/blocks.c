@@ -111,7 +111,7 @@ static bool find_code(struct code *code, struct slice text, size_t line_len)
 }
 
 /* Only known names count, because many people begin their code right after the backticks. */
-static bool is_language(struct slice word)
+bool markup_is_language(struct slice word)
 {
     struct slice known = slice_of(
         "bash c c# c++ clojure cmake console cpp cs csharp css csv dart diff dockerfile elixir "
@@ -131,7 +131,7 @@ static struct slice take_language(const struct reader *reader, struct slice *inn
 {
     size_t len = slice_find(*inner, '\n');
     struct slice word = slice_trim(slice_first(*inner, len));
-    if (word.len == 0 || !is_language(word) ||
+    if (word.len == 0 || !markup_is_language(word) ||
         text_blank(inside(reader, slice_skip(*inner, len + 1))))
         return slice_of("");
     *inner = slice_skip(*inner, len);
