@@ -36,8 +36,9 @@ static void add_parts(struct slack_text *text, const struct json *block, const s
 /* Adds the texts and addresses inside a block, whatever its type. */
 static void add_any(struct slack_text *text, const struct json *block)
 {
-    static const char *const texts[] = {"title",  "label",    "text",      "description",
-                                        "fields", "elements", "accessory", "alt_text"};
+    static const char *const texts[] = {
+        "title",   "subtitle", "label",    "text",         "body",    "description", "fields",
+        "element", "hint",     "elements", "child_blocks", "actions", "accessory",   "alt_text"};
     static const char *const addresses[] = {"url", "image_url", "title_url", "video_url"};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         const struct json *part = json_get(block, texts[i]);
@@ -56,6 +57,81 @@ static void add_any(struct slack_text *text, const struct json *block)
         buf_add(text->out, address);
     }
 }
+
+/* ---- controls ---- */
+
+/* Returns what people call this control, or NULL if it is not one. A link works here. */
+static const char *control_name(const struct json *element, struct slice type)
+{
+    static const struct {
+        struct slice ending; /* of the type */
+        const char *name;
+    } controls[] = {{SLICE("button"), "button"},   {SLICE("feedback_buttons"), "buttons"},
+                    {SLICE("select"), "menu"},     {SLICE("overflow"), "menu"},
+                    {SLICE("picker"), "picker"},   {SLICE("checkboxes"), "choice"},
+                    {SLICE("_buttons"), "choice"}, {SLICE("_input"), "field"}};
+    if (json_text(element, "url").len > 0) return NULL;
+    for (size_t i = 0; i < sizeof controls / sizeof *controls; i++) {
+        struct slice ending = controls[i].ending;
+        if (type.len >= ending.len && slice_equal(slice_skip(type, type.len - ending.len), ending))
+            return controls[i].name;
+    }
+    return json_get(element, "action_id") != NULL ? "control" : NULL;
+}
+
+/* Adds one of a control's texts, which all follow the offset `start`. */
+static void add_caption(struct slack_text *text, size_t start, const struct json *caption)
+{
+    size_t before = text->out->len;
+    if (caption == NULL) return;
+    buf_add(text->out, slice_from(before == start ? ": " : ", "));
+    size_t after = text->out->len;
+    add_block(text, caption);
+    if (text->out->len == after) buf_truncate(text->out, before);
+}
+
+/* Adds what Slack shows before a click. An overflow menu has only its options, which may be links.
+ */
+static void add_captions(struct slack_text *text, const struct json *control)
+{
+    static const char *const captions[] = {"text",         "initial_option", "initial_date",
+                                           "initial_time", "initial_value",  "placeholder"};
+    const struct json *options = json_get(control, "options");
+    size_t start = text->out->len;
+    if (has_type(control, "overflow") || has_type(control, "checkboxes") ||
+        has_type(control, "radio_buttons"))
+        for (size_t i = 0; i < json_count(options); i++)
+            add_caption(text, start, json_at(options, i));
+    add_caption(text, start, json_get(control, "positive_button"));
+    add_caption(text, start, json_get(control, "negative_button"));
+    for (size_t i = 0; i < sizeof captions / sizeof *captions && text->out->len == start; i++)
+        add_caption(text, start, json_get(control, captions[i]));
+}
+
+bool slack_control_add(struct slack_text *text, const struct json *element)
+{
+    struct slice type = json_text(element, "type");
+    const char *name = type.len > 0 ? control_name(element, type) : NULL;
+    if (name == NULL) return false;
+    buf_add(text->out, slice_of("[Unavailable "));
+    buf_add(text->out, slice_from(name));
+    add_captions(text, element);
+    buf_add_char(text->out, ']');
+    return true;
+}
+
+bool slack_blocks_are_controls(const struct json *blocks)
+{
+    for (size_t i = 0; i < json_count(blocks); i++) {
+        const struct json *block = json_at(blocks, i);
+        if (!has_type(block, "actions") && !has_type(block, "context_actions") &&
+            !has_type(block, "divider"))
+            return false;
+    }
+    return true;
+}
+
+/* ---- tables ---- */
 
 static void add_cell_words(struct buf *out, struct slice words)
 {
@@ -108,6 +184,8 @@ static void add_table(struct slack_text *text, const struct json *table)
     slack_text_end_line(text);
 }
 
+/* ---- blocks ---- */
+
 /* Returns 0 if the block is not a string of some kind. */
 static unsigned syntax_of(const struct json *block, struct slice type)
 {
@@ -128,11 +206,11 @@ static void add_block(struct slack_text *text, const struct json *block)
         slack_mrkdwn_add(text, slack_text_value(text, block, "text"), syntax);
     } else if (slice_is(type, "rich_text")) {
         slack_rich_text_add(text, block);
-    } else if (slice_is(type, "table")) {
+    } else if (slice_is(type, "table") || slice_is(type, "data_table")) {
         add_table(text, block);
     } else if (slice_is(type, "raw_number") && json_get(block, "text") == NULL) {
         slack_mrkdwn_add(text, slack_text_value(text, block, "value"), SLACK_RAW);
-    } else {
+    } else if (!slack_control_add(text, block)) {
         add_any(text, block);
     }
 }

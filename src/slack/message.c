@@ -35,10 +35,11 @@ static void add_misplaced(struct slack_text *text, const struct json *value)
     slack_mrkdwn_add(text, buf_slice(&json), SLACK_PLAIN);
 }
 
-/* Adds lines such as "Severity: critical". */
-static void add_pairs(struct slack_text *text, const struct json *pairs, const char *name,
-                      const char *colon, const char *value_name)
+/* Adds a line for each field, such as "Severity: critical", or for each action. */
+static void add_pairs(struct slack_text *text, const struct json *pairs, bool are_actions)
 {
+    const char *name = are_actions ? "text" : "title", *value_name = are_actions ? "url" : "value";
+    const char *colon = are_actions ? " " : ": ";
     if (json_type(pairs) != JSON_T_ARRAY) {
         add_misplaced(text, pairs);
         return;
@@ -47,6 +48,8 @@ static void add_pairs(struct slack_text *text, const struct json *pairs, const c
         const struct json *pair = json_at(pairs, i);
         if (json_type(pair) != JSON_T_OBJECT) add_misplaced(text, pair);
         if (json_count(pair) == 0) continue;
+        if (are_actions) slack_text_end_line(text);
+        if (are_actions && slack_control_add(text, pair)) continue;
         bool has_name = add_line(text, pair, name, SLACK_MRKDWN);
         struct slice value = slack_text_value(text, pair, value_name);
         if (!has_name) slack_text_end_line(text);
@@ -72,8 +75,8 @@ static void add_content(struct slack_text *text, const struct json *attachment)
         add_line(text, attachment, "title", SLACK_MRKDWN | SLACK_IN_BOLD);
     slack_mrkdwn_link(text, title, link);
     add_line(text, attachment, "text", SLACK_MRKDWN);
-    add_pairs(text, json_get(attachment, "fields"), "title", ": ", "value");
-    add_pairs(text, json_get(attachment, "actions"), "text", " ", "url");
+    add_pairs(text, json_get(attachment, "fields"), false);
+    add_pairs(text, json_get(attachment, "actions"), true);
     slack_blocks_add(text, blocks);
     if (json_type(blocks) != JSON_T_ARRAY) add_misplaced(text, blocks);
     add_line(text, attachment, "image_url", SLACK_ENTITIES);
@@ -155,9 +158,9 @@ static bool is_repeated(const struct slack_text *text, const struct json *attach
 }
 
 /* With blocks, the text is only for notifications. */
-static void add_body(struct slack_text *text, const struct json *payload)
+static void add_words(struct slack_text *text, const struct json *payload,
+                      const struct json *blocks)
 {
-    const struct json *blocks = json_get(payload, "blocks");
     slack_blocks_add(text, blocks);
     slack_mrkdwn_add(text, json_text(payload, "markdown_text"), SLACK_MARKDOWN);
     struct slice words = slack_text_value(text, payload, "text");
@@ -170,6 +173,15 @@ static void add_body(struct slack_text *text, const struct json *payload)
     bool has_marks = json_to_bool(json_get(payload, "mrkdwn"), true) &&
                      !slice_is(json_text(payload, "mrkdwn"), "false");
     slack_mrkdwn_add(text, words, has_marks ? SLACK_MRKDWN : SLACK_PLAIN | SLACK_REFERENCES);
+}
+
+/* Unavailable controls say little, so they follow the text instead of replacing it. */
+static void add_body(struct slack_text *text, const struct json *payload)
+{
+    const struct json *blocks = json_get(payload, "blocks");
+    bool are_controls = slack_blocks_are_controls(blocks);
+    add_words(text, payload, are_controls ? NULL : blocks);
+    if (are_controls) slack_blocks_add(text, blocks);
 }
 
 /* Slack also takes the members of one attachment at the top of a webhook's payload. Other JSON,

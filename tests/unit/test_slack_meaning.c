@@ -24,6 +24,9 @@ struct example {
 
 #define TEXT(words)     "{'text':'" words "'}"
 #define MARKDOWN(words) "{'markdown_text':'" words "'}"
+#define PLAIN(words)    "{'type':'plain_text','text':'" words "'}"
+#define CONTROL(type, members) \
+    BLOCKS("{'type':'actions','elements':[{'type':'" type "'," members "}]}")
 #define LITERAL(words)            "{'mrkdwn':false,'text':'" words "'}"
 #define ATTACHMENT(members)       "{'attachments':[{" members "}]}"
 #define BLOCKS(blocks)            "{'blocks':[" blocks "]}"
@@ -92,7 +95,7 @@ static void values_stay_with_their_labels(void **state)
         {BLOCKS("{'type':'section','text':{'type':'mrkdwn','text':'Down'},'fields':["
                 "{'type':'mrkdwn','text':'*Host*\\nweb1'},{'type':'mrkdwn','text':'*State*\\ndown'}],"
                 "'accessory':{'type':'button','text':{'type':'plain_text','text':'Open'}}}"),
-         "Down\n**Host**\nweb1\n**State**\ndown\nOpen"},
+         "Down\n**Host**\nweb1\n**State**\ndown\n[Unavailable button: Open]"},
         {ATTACHMENT("'fields':[{'title':'a','value':17},{'title':'b:','value':0.1},"
                     "{'title':500,'value':0},{'title':'d','value':false},{'title':'e','value':[1]}]"),
          "a: 17\nb: 0.1\n500: 0\n" "d: false\ne: [1]"},
@@ -109,6 +112,41 @@ static void values_stay_with_their_labels(void **state)
          "|  | a\\|b `c\\|d` |\n| --- | --: |"},
         {BLOCKS("{'type':'markdown','text':'## Up\\n*a* **b** :tea:\\n```\\n# c\\n```'}"),
          "**Up**\n*a* **b** 🍵\n```\n# c\n```"}};
+    (void)state;
+    CHECK(AS_TEXT, examples);
+}
+
+static void controls_are_shown_as_unavailable(void **state)
+{
+    static const struct example examples[] = {
+        {CONTROL("button", "'text':" PLAIN("Ask @all")), "[Unavailable button: Ask `@all`]"},
+        {CONTROL("button", "'action_id':'a','url':'https://a.example','text':" PLAIN("Open")),
+         "Open https://a.example"},
+        {CONTROL("icon_button", "'icon':'trash','text':" PLAIN("Delete")), "[Unavailable button: Delete]"},
+        {CONTROL("workflow_button", "'text':" PLAIN("Run")), "[Unavailable button: Run]"},
+        {CONTROL("feedback_buttons", "'positive_button':{'text':" PLAIN("Good") "},"
+                 "'negative_button':{'text':" PLAIN("Bad") "}"), "[Unavailable buttons: Good, Bad]"},
+        {CONTROL("static_select", "'placeholder':" PLAIN("Where?") ",'options':[{'text':" PLAIN("a") "}]"),
+         "[Unavailable menu: Where?]"},
+        {CONTROL("external_select", "'placeholder':" PLAIN("Where?") ",'initial_option':{'text':" PLAIN("a") "}"),
+         "[Unavailable menu: a]"},
+        {CONTROL("multi_users_select", "'action_id':'a'"), "[Unavailable menu]"},
+        {CONTROL("overflow", "'options':[{'text':" PLAIN("a") ",'url':'https://a.example'},{'text':" PLAIN("b") "}]"),
+         "[Unavailable menu: a https://a.example, b]"},
+        {CONTROL("checkboxes", "'options':[{'text':" PLAIN("a") "},{'text':" PLAIN("b") "}]"), "[Unavailable choice: a, b]"},
+        {CONTROL("radio_buttons", "'options':[{'text':" PLAIN("a") "}]"), "[Unavailable choice: a]"},
+        {CONTROL("datepicker", "'initial_date':'2027-01-03'"), "[Unavailable picker: 2027-01-03]"},
+        {CONTROL("datetimepicker", "'initial_date_time':1"), "[Unavailable picker]"},
+        {CONTROL("slider", "'action_id':'a'"), "[Unavailable control]"},
+        {BLOCKS("{'type':'input','label':" PLAIN("Why?") ",'element':{'type':'plain_text_input'},'hint':" PLAIN("Briefly") "}"),
+         "Why? [Unavailable field] Briefly"},
+        {BLOCKS("{'type':'container','child_blocks':[{'type':'card','body':" PLAIN("a") ",'actions':[{'type':'button'}]}]}"),
+         "a [Unavailable button]"},
+        {"{'text':'Deploy?','blocks':[{'type':'actions','elements':[{'type':'users_select'},{'type':'timepicker'}]}]}",
+         "Deploy?\n[Unavailable menu] [Unavailable picker]"},
+        {ATTACHMENT("'text':'a','actions':[{'type':'button','text':'Yes','url':''},{'type':'select','text':'Who?'},"
+                    "{'type':'button','text':'Open','url':'https://a.example'}]"),
+         "a\n[Unavailable button: Yes]\n[Unavailable menu: Who?]\nOpen https://a.example"}};
     (void)state;
     CHECK(AS_TEXT, examples);
 }
@@ -327,6 +365,7 @@ static void emoji(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(values_stay_with_their_labels),
+                                       cmocka_unit_test(controls_are_shown_as_unavailable),
                                        cmocka_unit_test(markdown_has_our_blocks),
                                        cmocka_unit_test(markdown_has_our_spans),
                                        cmocka_unit_test(quoted_markdown_mentions_no_crowd),

@@ -70,6 +70,18 @@ describe('several exports', () => {
     site.refuses([zip], /unpack the zip, and give the folder/);
   });
 
+  // Release 0.5.0 imported buttons as their bare labels.
+  test('a message that is converted differently now is neither edited nor repeated', limit, async t => {
+    const site = await Site.open(t), blocks = [{ type: 'actions', elements: [{ type: 'button', text: 'Approve' }] }];
+    const old = message(1, 'U1', 'Approve', edited(ts(2))), where = `plans/${day}`;
+    site.import([site.zip({ ...march, [where]: [old] })]);
+    await site.start();
+    site.import([site.zip({ ...march, [where]: [{ ...old, blocks }, message(3, 'U1', 'Deploy?', { blocks })] }), ...await site.backUp()]);
+    await site.start();
+    assert.deepEqual((await site.texts('plans', await site.claim('kari'))).filter(text => /Approve/.test(text)),
+      ['Approve', 'Deploy?\n[Unavailable button: Approve]']);
+  });
+
   test('people.tsv may have quotes, capitals and other columns, and a room keeps 50 pins', limit, async t => {
     const site = await Site.open(t);
     fs.writeFileSync(site.at('people.tsv'), '"Login"\tnote\t"ACTIVE"\tRole\t"Slack_ID"\r\n"k.n"\tx\t"Yes"\t"Admin"\t"U1"\r\n');
