@@ -41,8 +41,10 @@ static void add_scopes(const struct slack_call *call)
     struct buf *headers = &call->ctx->headers;
     buf_add(headers, slice_of("x-oauth-scopes: assistant:write,chat:write,chat:write.customize,"
                               "files:write,im:write,reactions:write,team:read"));
-    if (!account_is_guest(principal_reader(call->post.thread->accounts, &call->post.bot)))
-        buf_add(headers, slice_of(",chat:write.public"));
+    bool is_guest =
+        account_is_guest(principal_reader(call->post.thread->accounts, &call->post.bot));
+    if (!is_guest) buf_add(headers, slice_of(",chat:write.public"));
+    if (!is_guest && call->may_read) buf_add(headers, slice_of(",channels:join"));
     if (call->may_read)
         buf_add(headers, slice_of(",app_mentions:read,channels:history,channels:read,files:read,"
                                   "groups:history,groups:read,im:history,im:read,mpim:history,"
