@@ -38,7 +38,8 @@ static void receive_frames(struct slice rest)
                                 .sent = AFTER_SENT,
                                 .frames_left = rest.len};
     for (uint64_t position = FIRST_SENT; position < AFTER_SENT; position++)
-        socket.pending[socket.pending_count++] = (struct pending){position, clock_ms()};
+        socket.pending[socket.pending_count++] =
+            (struct pending){.position = position, .sent_ms = clock_ms()};
     while (rest.len > 0) {
         uint64_t before = socket.claim.cursor;
         app_socket_receive(&socket, slice_cut(&rest, '\n'));

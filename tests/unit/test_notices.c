@@ -39,7 +39,8 @@ static void add_room(const char *name, uint64_t number, const char *sender)
     struct overview_room *room = &overview->rooms[0];
     memmove(room + 1, room, overview->rooms_count++ * sizeof *room);
     *room = (struct overview_room){
-        .last_number = overview->number = number, .messages = 10, .last_is_line = true};
+        .last_number = number, .last_finished = number, .messages = 10, .last_is_line = true};
+    overview->number = number;
     room->name_len = (uint8_t)strlen(name);
     memcpy(room->name, name, room->name_len);
     room->sender_len = (uint8_t)strlen(sender);

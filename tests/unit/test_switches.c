@@ -193,7 +193,8 @@ static void format_4_has_no_groups(void **state)
                      0);
     assert_true(find(&list, fixture, event.body));
     event.mentions = buf_slice(&list);
-    assert_int_equal(command_format(&(struct command){.mentions = event.mentions}), FORMAT_GROUPS);
+    struct command command = {.text = event.body, .mentions = event.mentions};
+    assert_int_equal(command_format(&command), FORMAT_GROUPS);
     for (event.version = FORMAT_MENTIONS; event.version <= FORMAT_GROUPS; event.version++) {
         struct shared *bytes = event_encode(&event);
         assert_int_equal(event_decode(&decoded, shared_slice(bytes), NULL) == 0,

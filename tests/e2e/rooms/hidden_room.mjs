@@ -204,6 +204,10 @@ test("no method shows a hidden room to an app's token, unless its bot is a membe
     const findings = (await walk.run(slackProbes(who, ['GET']).filter(({ input }) => input.includes('CHANNEL')))).join('\n');
     for (const name of [...methods, 'chat.getPermalink', 'assistant.threads.setStatus', 'agents.sessions.setStatus', 'agents.sessions.rename', 'files.info']) assert.match(findings, new RegExp(`/api/${name}\\S*  differs`));
   }
+  for (const name of ['chat.appendStream', 'chat.stopStream']) {
+    const probes = slackProbes(asApp(relay), ['POST']).filter(({ what }) => what.includes(name));
+    assert.match((await walk.run(probes)).join('\n'), /differs .*message_not_owned_by_app/);
+  }
 });
 
 test("an app's socket gets a hidden room only while its bot is a member", limit, async t => {
