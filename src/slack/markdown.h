@@ -17,6 +17,7 @@ struct markdown_line {
     unsigned syntax;
     /* For each mark: the offset in the output after the one that awaits its end; 0 = none does. */
     size_t open[MARKDOWN_MARKS];
+    unsigned missing_runs; /* bit N: the rest of the line has no run of N backticks */
 };
 
 /* Adds the form at the front of `rest`, which is the end of the line. Returns its length, or 0. */

@@ -182,12 +182,14 @@ static size_t take_code(struct markdown_line *line, struct slice rest)
 {
     size_t run = run_len(rest);
     struct slice after = slice_skip(rest, run);
-    size_t len = run <= BACKTICKS_MAX ? find_backticks(after, run) : after.len;
+    bool may_end = run <= BACKTICKS_MAX && (line->missing_runs & 1u << run) == 0;
+    size_t len = may_end ? find_backticks(after, run) : after.len;
     if (len < after.len) {
         struct slice code = slice_first(after, len);
         add_code(line->text, text_blank(code) ? code : slice_trim(code));
         return len + 2 * run;
     }
+    if (may_end) line->missing_runs |= 1u << run;
     for (size_t i = 0; i < run; i++)
         buf_add(line->text->out, slice_of(NON_JOINER "`"));
     return run;
