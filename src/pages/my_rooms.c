@@ -391,7 +391,8 @@ static void see_item(void *owner, const struct inbox_item *item)
     const struct live *live = seeing->counting->live;
     bool is_in_sight =
         item->thread == 0 ? reader_looks(live) : item->thread == live->reader->thread;
-    if (is_in_sight && item->since != item->number) {
+    bool is_seen = is_in_sight && (item->thread == 0 || !live->reader->is_idle);
+    if (is_seen && item->since != item->number) {
         struct room_key room = room_key_of(route_room(live->route));
         room = marker_of_edits(room);
         page_mark(live, &room, item->since + 1);

@@ -54,6 +54,7 @@ struct reader { /* live->reader: survives a change of rooms */
     struct shown_person shown[PERSON_PLACES];
     /* ---- for unread.c ---- */
     bool looks;
+    bool is_idle;      /* the page's script says that nobody is at it */
     bool keeps_unread; /* has marked the open room as unread */
     struct recent_positions recent;
     uint64_t title_count;   /* unread messages at the last rendering; my_rooms.c sets it */

@@ -494,7 +494,9 @@ static void on_look(struct live_event *event)
     struct page_info info = {.number = say_number(payload, "number"),
                              .is_away = json_flag(payload, "away")};
     if (event->live == NULL) return;
-    if (host->active != NULL) host->active(host->owner, event->live, json_flag(payload, "active"));
+    bool is_active = json_flag(payload, "active");
+    event->live->reader->is_idle = !is_active;
+    if (host->active != NULL) host->active(host->owner, event->live, is_active);
     if (event->live->route->room_len > 0) live_inform(event->live, PAGE_LOOKED, &info);
 }
 

@@ -148,6 +148,12 @@ static uint64_t thread_position(const struct inbox_reader *reader, uint64_t thre
     return own > range ? marker_seq(own) : range;
 }
 
+static bool is_edit_unread(const struct looking *looking, uint64_t edit)
+{
+    return edit >= looking->all &&
+           edit >= position_of(looking->reader, marker_of_edits(looking->key));
+}
+
 static bool is_mention_unread(const struct looking *looking, const struct mention_row *row)
 {
     bool is_new = row->since >= looking->all;
@@ -159,8 +165,7 @@ static bool is_mention_unread(const struct looking *looking, const struct mentio
             row->number >= thread_position(looking->reader, row->thread, own, row->number))
             return true;
     }
-    return is_new && row->since != row->number &&
-           row->since >= position_of(looking->reader, marker_of_edits(looking->key));
+    return row->since != row->number && is_edit_unread(looking, row->since);
 }
 
 /* The seq from which the room's messages count as unread direct messages, or 0. */
@@ -202,7 +207,8 @@ static struct named find_named(struct buf *rows, const struct looking *looking)
         struct mention_row key = {.target = reader->targets[i].target, .room = looking->room->room};
         struct tree_range range = tree_range(&looking->tables[TABLE_MENTIONS], &key, 2);
         for (const struct mention_row *row; (row = tree_next(&range)) != NULL;) {
-            bool is_wanted = wants_read(looking, row->since) || is_mention_unread(looking, row);
+            bool is_wanted = (!row->is_answer && wants_read(looking, row->since)) ||
+                             is_mention_unread(looking, row);
             if (is_wanted && concerns(looking, &reader->targets[i], row))
                 buf_append(rows, row, sizeof *row);
         }
@@ -310,6 +316,10 @@ static void give_followed(const struct looking *looking, const struct named *nam
         }
         bool is_ahead = row->number >= read && (is_marked || row->number >= looking->all);
         item.is_unread = is_ahead && !is_left_to_room(looking, named, row, is_marked);
+        if (row->finished != 0 && row->seq == 0) {
+            item.since = row->finished;
+            item.is_unread |= is_edit_unread(looking, row->finished);
+        }
         give(looking, item);
     }
 }
@@ -478,7 +488,7 @@ static bool is_mentioned(const struct inbox_reader *reader, uint64_t room,
         const struct mention_row *row = tree_find(
             &tables[TABLE_MENTIONS],
             &(struct mention_row){.target = key.target, .room = room, .number = key.number});
-        if (row != NULL && (is_message(event) || row->since == event->number) &&
+        if (row != NULL && !row->is_answer && (is_message(event) || row->since == event->number) &&
             look(&looking, reader, room) && concerns(&looking, &reader->targets[i], row))
             return true;
     }

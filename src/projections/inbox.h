@@ -10,6 +10,9 @@
  *              a thread that they have marked as unread, its own marker alone decides
  *   reminders  saved messages that are due (later.h), also in a muted room; until Done or Snooze
  *
+ * A streamed direct message or reply counts like a mention that an edit has added. So it is unread
+ * for somebody who has seen only its beginning.
+ *
  * A name means the account that has it today, in messages since the account got it. So a mention
  * of an outsider in a private room appears when they join, on every node.
  *

@@ -24,7 +24,7 @@ struct finding { /* the targets of one text */
     size_t count, full_names;
     struct target {
         uint64_t target, longer;
-        bool is_by_id;
+        bool is_by_id, is_answer;
     } all[TARGETS_MAX]; /* without the ids in the event's list */
 };
 
@@ -85,6 +85,13 @@ static void read_list(struct finding *finding, struct slice list)
         if (one.kind == MENTION_ALL && finding->thread == 0) add_target(finding, EVERYBODY, 0);
 }
 
+static void add_answered(struct finding *finding)
+{
+    size_t place = finding->count;
+    add_target(finding, EVERYBODY, 0);
+    if (finding->count > place) finding->all[place].is_answer = true;
+}
+
 /* Returns the ids of the people whom this mention reaches. */
 static struct slice reached_by(const struct finding *finding, const struct mention *mention)
 {
@@ -129,6 +136,7 @@ static void put(struct projecting *p, const struct event *message, uint64_t thre
     row->thread = thread;
     row->longer = to.longer;
     row->is_by_id = to.is_by_id;
+    row->is_answer = to.is_answer;
     projecting_note(p, CHANGED_TARGET, to.target);
 }
 
@@ -168,6 +176,7 @@ static void take_text(struct projecting *p, const struct event *message)
     if (message->about != 0) add_target(&finding, short_id(&p->quoted->sender_id), 0);
     read_list(&finding, event->mentions);
     if (has_sign && event->mentions.len == 0) read_text(&finding);
+    if (is_streamed(message) && p->room.is_direct && finding.thread == 0) add_answered(&finding);
     drop_others(p, message->number, &finding);
     for (size_t i = 0; i < finding.count; i++)
         put(p, message, finding.thread, finding.all[i]);

@@ -15,7 +15,7 @@ static int read_fact(struct fact *fact, struct event_reader *reader)
     if (event->kind == EVENT_CREDENTIAL_ENDED && slice_to_u64(event->body, &ended) && ended > 0 &&
         ended < event->number)
         return event_reader_get(reader, ended, &fact->about, NULL);
-    if (is_edit_kind(event->kind) || event->kind == EVENT_MESSAGE_REMOVED ||
+    if (event->kind == EVENT_MESSAGE_EDITED || event->kind == EVENT_MESSAGE_REMOVED ||
         event->kind == EVENT_MESSAGES_EXPIRED || event->kind == EVENT_LATER_SET) {
         rv = event_reader_get(reader, event->about, &fact->about, NULL);
         message = &fact->about;

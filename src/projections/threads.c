@@ -136,6 +136,16 @@ static void add_reply(struct projecting *p)
     projecting_note(p, CHANGED_THREAD, row.thread);
 }
 
+static void finish_reply(struct projecting *p)
+{
+    struct reply_row key = {
+        .room = p->room.room, .thread = p->about->thread, .number = p->about->number};
+    const struct reply_row *row = tree_find(&p->tables[TABLE_REPLIES], &key);
+    if (row == NULL || row->finished != 0) return;
+    ((struct reply_row *)tree_open(&p->tables[TABLE_REPLIES], &key))->finished = p->event->number;
+    projecting_note(p, CHANGED_THREAD, key.thread);
+}
+
 static void remove_reply(struct projecting *p)
 {
     struct reply_row key = {
@@ -171,6 +181,7 @@ void project_threads(struct projecting *p)
 {
     const struct event *event = p->event;
     if (is_message(event) && event->thread != 0) add_reply(p);
+    if (event->kind == EVENT_MESSAGE_EDITED && is_streamed(p->about)) finish_reply(p);
     if (changes_is_removal(event) && p->about->thread != 0) remove_reply(p);
     if (changes_is_removal(event) || event->kind == EVENT_MESSAGE_EDITED) renew_calls(p, p->about);
     if (event->kind == EVENT_THREAD_FOLLOWED) choose(p);
