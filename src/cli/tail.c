@@ -1,7 +1,9 @@
 /* livetea tail: prints a room's messages. */
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/text.h"
+#include "chat/streaming.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/file_words.h"
@@ -12,6 +14,7 @@ enum { ASK_MS = 5000, WAIT_S = 30, AGAIN_MS = 1000, LINES_DEFAULT = 50 };
 /* Only a poll that does not end shows that a node is silent. With other nodes to try, polls are
  * short. */
 enum { SHORT_WAIT_S = 2 };
+enum { AWAITED_MAX = 64 }; /* further streams are printed as far as they have come */
 
 static const struct option_spec tail_options[] = {
     NODE_OPTION_ROW,
@@ -46,6 +49,8 @@ struct reading {
     bool is_unserved; /* the last request got 503, after the client had tried all nodes */
     bool changes;     /* --changes */
     bool has_marks;   /* show which messages were edited, removed, pinned or in a thread */
+    uint64_t awaited[AWAITED_MAX]; /* messages that bots are still writing */
+    size_t awaited_count;
 };
 
 static void copy_text(struct buf *out, const struct json *message, const char *key)
@@ -143,21 +148,64 @@ static void add_text(struct buf *out, const struct json *message, const struct r
     buf_add_char(out, '\n');
 }
 
+static bool is_being_written(const struct json *message)
+{
+    struct slice moved = json_text(message, json_get(message, "edited_at") ? "edited_at" : "at");
+    int64_t moved_ms;
+    return json_flag(message, "unfinished") && clock_parse_rfc3339(moved, &moved_ms) &&
+           clock_wall_ms() < moved_ms + STREAM_IDLE_MS;
+}
+
+static void print_message(const struct cli *cli, const struct reading *reading,
+                          const struct json *message)
+{
+    LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
+    if (reading->is_json)
+        add_json(&out, message);
+    else
+        add_text(&out, message, reading);
+    fwrite(out.at, 1, out.len, cli->out);
+}
+
 static void print_messages(const struct cli *cli, struct reading *reading,
                            const struct json *messages)
 {
-    LOCAL_BUF(out, 2 * (size_t)CLIENT_BODY_MAX);
+    bool may_await = reading->follow && !reading->changes;
     for (size_t i = 0; i < json_count(messages); i++) {
         const struct json *message = json_at(messages, i);
         uint64_t number = cli_number(message, "number");
         if (number > reading->after) reading->after = number;
         if (reading->is_quiet) continue;
-        if (reading->is_json)
-            add_json(&out, message);
+        if (may_await && reading->awaited_count < AWAITED_MAX && is_being_written(message))
+            reading->awaited[reading->awaited_count++] = number;
         else
-            add_text(&out, message, reading);
+            print_message(cli, reading, message);
     }
-    if (out.len > 0) fwrite(out.at, 1, out.len, cli->out);
+}
+
+/* Returns false if the message must be asked for again. */
+static bool print_awaited(const struct cli *cli, struct client *client, struct reading *reading,
+                          uint64_t number)
+{
+    LOCAL_BUF(path, WRITE_REQUEST_PATH_MAX);
+    LOCAL_RESPONSE(response);
+    write_request_add_room(&path, reading->room);
+    buf_printf(&path, "/messages/%llu", (unsigned long long)number);
+    if (bearer_get(&reading->bearer, client, buf_slice(&path), ASK_MS, &response, NULL) != 0)
+        return false;
+    if (response.status != 200) return response.status == 404;
+    if (is_being_written(response.json)) return false;
+    print_message(cli, reading, response.json);
+    return true;
+}
+
+static void print_finished(const struct cli *cli, struct client *client, struct reading *reading)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < reading->awaited_count; i++)
+        if (!print_awaited(cli, client, reading, reading->awaited[i]))
+            reading->awaited[kept++] = reading->awaited[i];
+    reading->awaited_count = kept;
 }
 
 enum part { PART_NEWEST, PART_AFTER, PART_WAIT, PART_CHANGES };
@@ -191,7 +239,7 @@ static int ask_messages(struct client *client, struct reading *reading, enum par
                    (unsigned long long)reading->after);
     }
     bool waits = part == PART_WAIT || part == PART_CHANGES;
-    unsigned wait_s = client->nodes_count > 1 ? SHORT_WAIT_S : WAIT_S;
+    unsigned wait_s = client->nodes_count > 1 || reading->awaited_count > 0 ? SHORT_WAIT_S : WAIT_S;
     if (waits) buf_printf(&path, "&wait=%us", wait_s);
     return bearer_get(&reading->bearer, client, buf_slice(&path),
                       ASK_MS + (waits ? wait_s * 1000 : 0), response, errmsg);
@@ -268,7 +316,10 @@ static int follow(const struct cli *cli, struct client *client, struct reading *
         size_t node = client->preferred;
         int count = show_part(cli, client, reading, reading->changes ? PART_CHANGES : PART_WAIT);
         if (count == -CLI_REJECTED) return CLI_REJECTED;
-        if (count >= 0) continue;
+        if (count >= 0) {
+            print_finished(cli, client, reading);
+            continue;
+        }
         client->preferred =
             reading->is_unserved ? node : (client->preferred + 1) % client->nodes_count;
         admin_rest(AGAIN_MS);
