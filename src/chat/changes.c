@@ -15,6 +15,7 @@ enum {
     FLAG_REPLY = 8,
     FLAG_MENTIONS = 16,
     FLAG_PIECES = 32,
+    FLAG_ERASED_PIECES = 64,
     ID = sizeof(struct sender_id),
     REPLY = 8 + ID
 };
@@ -44,6 +45,7 @@ bool changes_read(struct changes *changes, struct slice value)
     changes->is_edited = (flags & FLAG_EDITED) != 0;
     changes->is_pinned = (flags & FLAG_PINNED) != 0;
     changes->is_only_in_thread = (flags & FLAG_REPLY) != 0;
+    changes->has_erased_pieces = (flags & FLAG_ERASED_PIECES) != 0;
     changes->edited_at_ms = (int64_t)wire_get(&wire, 8);
     changes->edits_count = (uint32_t)wire_get(&wire, 2);
     changes->edits = wire_take(&wire, 8 * (uint64_t)changes->edits_count).at;
@@ -288,10 +290,13 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     if (is_piece) changes.pieces_count = changes.edits_count + 1;
     struct slice mentions = is_edit ? event->mentions : changes.mentions;
     if (event->kind == EVENT_MESSAGE_PINNED) changes.is_pinned = slice_is(event->body, "yes");
+    if (event->kind == EVENT_PIECES_ERASED && changes.edits_count > changes.pieces_count)
+        changes.has_erased_pieces = true;
     unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
                      (changes.is_only_in_thread ? FLAG_REPLY : 0u) |
                      (mentions.len > 0 ? FLAG_MENTIONS : 0u) |
-                     (changes.pieces_count > 0 ? FLAG_PIECES : 0u);
+                     (changes.pieces_count > 0 ? FLAG_PIECES : 0u) |
+                     (changes.has_erased_pieces ? FLAG_ERASED_PIECES : 0u);
 
     LOCAL_BUF(out, CHANGES_BYTES_MAX);
     wire_put(&out, is_removed ? FLAG_REMOVED : flags, 1);

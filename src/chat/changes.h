@@ -6,7 +6,8 @@
  * events are applied a second time, the value stays the same.
  *
  * The value is little-endian: flags u8 (1 removed, 2 edited, 4 pinned, 8 only in a thread,
- * 16 mentions, 32 pieces) | time of the last edit i64 | edits u16, their numbers u64 each
+ * 16 mentions, 32 pieces, 64 erased pieces) | time of the last edit i64
+ * | edits u16, their numbers u64 each
  * | only with their flag: pieces u16
  * | length of the newest text u32, text | only with their flag: length of its mentions u16, list
  * | reactions u8, each: length of the emoji u8, emoji, people u16, their sender ids 16 each
@@ -45,6 +46,7 @@ struct changes { /* the slices point into the value */
     uint32_t edits_count;
     const char *edits;     /* numbers of the edits' events, 8 bytes each */
     uint32_t pieces_count; /* the number of edits that are pieces (streaming.h); they come first */
+    bool has_erased_pieces;
     size_t reactions_count;
     struct reaction reactions[REACTIONS_MAX];
     uint32_t replies_count; /* without removed ones. A removed message keeps its thread */
@@ -87,7 +89,8 @@ bool changes_take(const struct changes *changes, struct command *command);
  * removal erases it, and a backup or an export may end before that removal. */
 static inline bool changes_is_removal(const struct event *event)
 {
-    return event->kind == EVENT_MESSAGE_REMOVED || (is_edit_kind(event->kind) && event->is_erased);
+    return event->kind == EVENT_MESSAGE_REMOVED ||
+           (event->kind == EVENT_MESSAGE_EDITED && event->is_erased);
 }
 
 /* Does the message count as unread in its room? */

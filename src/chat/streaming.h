@@ -4,6 +4,9 @@
  * that piece. Pieces are not published, and have no mentions. The first message_edited finishes the
  * message with its whole text, and only that event notifies people (store/streamed.h).
  *
+ * A long answer is several messages, and its words may move to another one when it is finished. So
+ * pieces_erased then erases their pieces. Otherwise a removed message could live on in another.
+ *
  * Nothing ends a stream that its bot abandons. It keeps its pieces, and pages go by its age. Pure.
  */
 #pragma once

@@ -6,7 +6,7 @@ livetea_layer(pages
         mentions.c missed.c my_rooms.c notes.c notices.c opening.c page.c pages.c paging.c panel.c
         person.c phrase.c picture.c reactors.c result.c room.c room_shared.c rooms.c say.c search.c
         settings.c sidebar.c socket.c table.c thread_marks.c threads.c unread.c visitor.c when.c
-    BELOW actions live projections chat base emoji_list
+    BELOW actions live slack projections chat base emoji_list
     USES m)
 livetea_template(livetea_pages home.heex room.heex cluster.heex mentions.heex threads.heex rooms.heex
     later.heex search.heex settings.heex style.heex)

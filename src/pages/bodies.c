@@ -5,11 +5,13 @@
 #include "base/not_zeroed.h"
 #include "base/text.h"
 #include "chat/markup/parts.h"
+#include "chat/streaming.h"
 #include "pages/additions.h"
 #include "pages/attachments.h"
 #include "pages/bot_marks.h"
 #include "pages/markup.h"
 #include "pages/thread_marks.h"
+#include "slack/streamed.h"
 
 enum { LONG_LINES = 25, LONG_CODE_POINTS = 2000, BAR_MAX = 64 /* bytes of its tags */ };
 
@@ -114,8 +116,9 @@ static void add_text(struct buf *out, const struct event *event, const struct wo
     markup_add(out, "<div class=\"clip\">");
     add_markup(out, event, wording, bodies, max);
     buf_printf(out,
-               "</div><details class=\"more\"><summary><span>%s</span><span>%s</span>"
+               "</div><details class=\"more\"%s><summary><span>%s</span><span>%s</span>"
                "</summary></details>",
+               is_streamed(event) ? " open" : "", /* people read it while it grows */
                /* Translators: unfolds a long message. */
                tr(wording->language, "Show all"), tr(wording->language, "Show less"));
 }
@@ -134,6 +137,16 @@ static void add_content(struct buf *out, const struct event *event, struct wordi
     add_text(out, event, &wording, bodies, MARKUP_MAX - taken - (bar != NULL ? BAR_MAX : 0));
     if (bar != NULL) markup_add(out, "</div>");
     buf_add(out, buf_slice(&files));
+}
+
+/* Ids stay as they are, because only the last edit checks whom the bot may name. */
+static void add_unfinished(struct buf *out, const struct event *event, struct wording wording,
+                           const struct bodies *bodies)
+{
+    LOCAL_BUF(converted, CHAT_TEXT_MAX);
+    slack_add_streamed(&converted, wording.text, NULL);
+    if (!converted.overflowed) wording.text = buf_slice(&converted);
+    add_content(out, event, wording, bodies);
 }
 
 static void add_body(struct buf *out, const struct event *event, bool has_head,
@@ -155,7 +168,11 @@ static void add_body(struct buf *out, const struct event *event, bool has_head,
     } else {
         thread_marks_add_above(out, event, &changes, bodies);
         additions_add_quote(out, event, bodies);
-        add_content(out, event, changes_wording(&changes, event), bodies);
+        struct wording wording = changes_wording(&changes, event);
+        if (is_unfinished(event, &changes))
+            add_unfinished(out, event, wording, bodies);
+        else
+            add_content(out, event, wording, bodies);
         additions_add_changes(out, event, &changes, language);
     }
     thread_marks_add_below(out, event, &changes, bodies);

@@ -301,10 +301,10 @@ struct home_page {
 
 #include "home.heex.h"
 
-/* Any other message has a text or a file. The number is 0 if the message is not in memory. */
+/* Any other finished message has a text or a file. One that is not in memory is not finished. */
 static bool is_last_removed(const struct room_card *card)
 {
-    return card->last.number != 0 && card->last.text.len == 0 && card->last_files.len == 0;
+    return card->last_finished != 0 && card->last.text.len == 0 && card->last_files.len == 0;
 }
 
 static struct home_room own_room(const struct my_room *from, bool is_unread,

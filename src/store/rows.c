@@ -312,6 +312,16 @@ static int erase_all(const struct event_store *store, MDB_txn *txn, uint64_t num
     return rv;
 }
 
+/* They need no wipe of their own, because the chat still shows their words. */
+static int erase_pieces(const struct event_store *store, MDB_txn *txn, struct slice value)
+{
+    struct changes changes;
+    int rv = changes_read(&changes, value) ? 0 : MDB_CORRUPTED;
+    for (uint32_t i = 0; rv == 0 && changes.has_erased_pieces && i < changes.pieces_count; i++)
+        rv = erase(store, txn, changes_edit(&changes, i));
+    return rv;
+}
+
 /* Finds the changes of message `number` under its key in `streams`. */
 static int get_changes(const struct event_store *store, MDB_txn *txn, MDB_val *key, uint64_t number,
                        struct slice *value)
@@ -353,6 +363,8 @@ static int put_message_change(const struct event_store *store, MDB_txn *txn,
     struct shared *value = changes_apply(old, event);
     rv = put_changes(store, txn, &key, event->about, value);
     if (rv == 0 && must_erase) rv = erase_all(store, txn, event->about, shared_slice(value));
+    if (rv == 0 && event->kind == EVENT_PIECES_ERASED)
+        rv = erase_pieces(store, txn, shared_slice(value));
     shared_unref(value);
     return rv;
 }
@@ -365,7 +377,7 @@ static int put_thread_change(const struct event_store *store, MDB_txn *txn,
     char at[STREAM_KEY_MAX];
     struct event first, reply = {.thread = event->thread};
     struct slice old = {NULL, 0};
-    bool is_erased_edit = is_edit_kind(event->kind) && event->is_erased;
+    bool is_erased_edit = event->kind == EVENT_MESSAGE_EDITED && event->is_erased;
     int rv = is_erased_edit ? get_event(store, txn, event->about, &reply) : 0;
     if (rv != 0 || reply.thread == 0) return rv;
     rv = get_event(store, txn, reply.thread, &first);

@@ -31,6 +31,7 @@ static void each_kind_has_its_senders(void **state)
     } cases[] = {{EVENT_MESSAGE_SENT, ANYBODY, "-1"},
                  {EVENT_MESSAGE_EDITED, KNOWN, ""},
                  {EVENT_TEXT_APPENDED, KNOWN, ""},
+                 {EVENT_PIECES_ERASED, KNOWN, ""},
                  {EVENT_MESSAGE_REMOVED, KNOWN, ""},
                  {EVENT_REACTION_CHANGED, ANYBODY, "+\u2764"},
                  {EVENT_REACTION_CHANGED, KNOWN, "-\u2764"},

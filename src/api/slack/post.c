@@ -16,6 +16,7 @@
 #include "slack/ids.h"
 #include "slack/message.h"
 #include "slack/mrkdwn.h"
+#include "slack/streamed.h"
 
 enum { FOLDED_MAX = 32 * NAME_MAX_BYTES }; /* text_fold may turn one code point into 18 */
 enum { LOOKUPS_MAX = 1000 }; /* ids in a text; each costs a pass over all accounts or rooms */
@@ -25,6 +26,7 @@ void post_init(struct post *post, const struct request_context *ctx)
 {
     *post = (struct post){.thread = ctx->thread,
                           .bot = ctx->caller.principal,
+                          .part_max = ctx->thread->config->chat.message_max,
                           .deadline_ms = clock_ms() + HOOK_WAIT_MAX_MS};
     buf_init(&post->room, ROOM_MAX);
     buf_init(&post->text, JSON_TEXT_MAX);
@@ -184,6 +186,21 @@ void post_add_blocks(struct post *post, const struct json *blocks)
     if (text_blank(slice_skip(buf_slice(&post->text), start))) buf_truncate(&post->text, start);
 }
 
+static void trim_end(struct post *post)
+{
+    repair_controls(&post->text, 0);
+    while (post->text.len > 0 && post->text.at[post->text.len - 1] == '\n')
+        post->text.len--;
+}
+
+void post_add_streamed(struct post *post, struct slice pieces)
+{
+    slack_add_streamed(
+        &post->text, pieces,
+        &(struct slack_options){.owner = post, .add_user = add_user, .add_room = add_room});
+    trim_end(post);
+}
+
 void post_add_words(struct post *post, struct slice words, unsigned syntax)
 {
     struct slack_text text;
@@ -192,9 +209,7 @@ void post_add_words(struct post *post, struct slice words, unsigned syntax)
         &(struct slack_options){.owner = post, .add_user = add_user, .add_room = add_room});
     slack_mrkdwn_add(&text, words, syntax);
     slack_text_close(&text);
-    repair_controls(&post->text, 0);
-    while (post->text.len > 0 && post->text.at[post->text.len - 1] == '\n')
-        post->text.len--;
+    trim_end(post);
 }
 
 /* ---- sending ---- */
@@ -266,7 +281,7 @@ static bool changes_nothing(const struct post *post, const struct command *comma
 static void find_next(struct post *post, struct command *command)
 {
     post->after = post->unsent;
-    command->text = split_next(&post->after, post->thread->config->chat.message_max, &post->part);
+    command->text = split_next(&post->after, post->part_max, &post->part);
     command->about = post->place == 0 ? post->replaced : post->begun;
     if (post->place > 0 && command->about == 0)
         command->about = post_find_part(post, post->first_id, &post->place, &command->id);

@@ -33,6 +33,7 @@ struct post {
     bool may_leave_thread;       /* if the thread takes no reply, the text goes to the room */
     uint64_t replaced; /* number of a first message to update, or 0. Without a text it is removed */
     bool ends_stream;  /* `replaced` is streamed, so further messages must begin like it */
+    size_t part_max;   /* characters of each message; the caller may lower it */
     /* NULL, or sends the text in another way, once the room exists. It gets `owner`. */
     void (*send)(void *owner);
     struct foreign_event event; /* from a webhook's headers; read only by post_add */
@@ -76,6 +77,8 @@ bool post_add(struct post *post, const struct json *payload);
 void post_add_blocks(struct post *post, const struct json *blocks);
 /* Appends a bare string. `syntax` is a set of enum slack_syntax (slack/mrkdwn.h). */
 void post_add_words(struct post *post, struct slice words, unsigned syntax);
+/* Appends the whole text of a stream (slack/streamed.h). */
+void post_add_streamed(struct post *post, struct slice pieces);
 /* Calls `done`, now or later: with the first message's outcome if all were accepted, otherwise
  * with that of the message that failed. */
 void post_send(struct post *post, void (*done)(void *, const struct outcome *), void *owner);

@@ -3,7 +3,7 @@
  * No node remembers a stream, so any node takes any call. The pieces are stored as they came,
  * because a mark or a mention may span two of them. When a message is full, they go on in the next
  * part of the post (post.h). The last call joins all pieces, and replaces the parts with the same
- * messages that chat.postMessage would have made of the whole.
+ * messages that chat.postMessage would have made of the whole, unless those are too few.
  */
 #include "api/slack/call.h"
 #include "base/clock.h"
@@ -11,7 +11,7 @@
 #include "base/repair.h"
 #include "base/text.h"
 #include "node/worker/submit.h"
-#include "slack/mrkdwn.h"
+#include "slack/streamed.h"
 #include "store/streamed.h"
 
 enum {
@@ -31,6 +31,8 @@ struct stream {
     } last;
     uint32_t next_place;  /* in the post, of the part after it */
     size_t bytes;         /* of all pieces */
+    size_t parts;         /* those with pieces */
+    bool is_erased;       /* the pieces of some part are */
     int64_t moved_ms;     /* time of the last piece */
     struct buf newest;    /* that piece */
     bool is_continued;    /* that piece is the first of a later part */
@@ -56,21 +58,42 @@ static void stream_free(struct stream *stream)
 
 /* ---- arguments ---- */
 
+/* Leaves out the mark of converted text, so that only add_blocks can set it. */
+static void add_unmarked(struct buf *out, struct slice text)
+{
+    const struct slice mark = slice_of(SLACK_CONVERTED);
+    while (text.len > 0) {
+        size_t len = slice_search(text, mark);
+        buf_add(out, slice_first(text, len));
+        text = slice_skip(text, len + mark.len);
+    }
+}
+
+static void add_blocks(struct post *post, const struct json *blocks)
+{
+    size_t start = post->text.len;
+    LOCAL_BUF(converted, JSON_TEXT_MAX);
+    post_add_blocks(post, blocks);
+    buf_add(&converted, slice_skip(buf_slice(&post->text), start));
+    buf_truncate(&post->text, start);
+    if (converted.len == 0) return;
+    buf_add(&post->text, slice_of(SLACK_CONVERTED));
+    add_unmarked(&post->text, slice_skip(buf_slice(&converted), converted.at[0] == '\n'));
+    buf_add(&post->text, slice_of("\n" SLACK_CONVERTED));
+}
+
 /* Appends the call's piece to post.text. Chunks about an agent's tasks and plans have none. */
 static void add_piece(struct slack_call *call)
 {
     struct post *post = &call->post;
     const struct json *chunks = json_get(call->arguments, "chunks");
     size_t start = post->text.len;
-    buf_add(&post->text, call_text(call, "markdown_text"));
+    add_unmarked(&post->text, call_text(call, "markdown_text"));
     for (size_t i = 0; i < json_count(chunks); i++) {
         const struct json *chunk = json_at(chunks, i);
         struct slice type = json_text(chunk, "type");
-        if (slice_is(type, "markdown_text")) buf_add(&post->text, json_text(chunk, "text"));
-        if (!slice_is(type, "blocks")) continue;
-        if (post->text.len == 0) buf_add_char(&post->text, '\n');
-        post_add_blocks(post, json_get(chunk, "blocks"));
-        buf_add_char(&post->text, '\n');
+        if (slice_is(type, "markdown_text")) add_unmarked(&post->text, json_text(chunk, "text"));
+        if (slice_is(type, "blocks")) add_blocks(post, json_get(chunk, "blocks"));
     }
     repair_controls(&post->text, start);
 }
@@ -113,6 +136,8 @@ static enum chat_rejection read_part(struct stream *stream, uint64_t number, str
     stream->bytes += changes.text.len;
     if (changes.pieces_count > 0 || is_first) stream->moved_ms = stream_moved_ms(&head, &changes);
     if (changes.pieces_count == 0) return CHAT_ACCEPTED;
+    stream->parts++;
+    stream->is_erased |= changes.has_erased_pieces;
     stream->is_continued = !is_first && changes.pieces_count == 1;
     buf_reset(&stream->newest);
     return add_stored(all != NULL ? all : &stream->newest, post, &changes,
@@ -126,11 +151,13 @@ static enum chat_rejection read_stream(struct stream *stream, struct buf *all)
 {
     const struct post *post = &stream->call->post;
     struct command_id id;
-    for (uint64_t number = post->replaced; number != 0;
-         number = post_find_part(post, stream->first_id, &stream->next_place, &id)) {
+    for (uint64_t number = post->replaced; number != 0;) {
         enum chat_rejection rejection = read_part(stream, number, all);
         if (rejection != CHAT_ACCEPTED) return rejection;
-        stream->next_place++;
+        uint32_t place = ++stream->next_place;
+        number = post_find_part(post, stream->first_id, &stream->next_place, &id);
+        /* The words on both sides of a removed part must not join. */
+        if (all != NULL && stream->next_place != place) buf_add_char(all, '\n');
     }
     return CHAT_ACCEPTED;
 }
@@ -299,6 +326,8 @@ void slack_append_stream(struct slack_call *call)
     send_pieces(stream, stored);
 }
 
+/* ---- finishing ---- */
+
 /* Sets post.text, which has the stored pieces, to the finished answer. */
 static void convert(struct slack_call *call)
 {
@@ -307,8 +336,25 @@ static void convert(struct slack_call *call)
     add_piece(call);
     buf_add(&source, buf_slice(&post->text));
     buf_reset(&post->text);
-    post_add_words(post, buf_slice(&source), SLACK_MARKDOWN);
+    post_add_streamed(post, buf_slice(&source));
     post_add_blocks(post, json_get(call->arguments, "blocks"));
+}
+
+static size_t count_parts(const struct post *post)
+{
+    struct split split = {.rest = buf_slice(&post->text)};
+    size_t count = 0;
+    LOCAL_BUF(part, CHAT_TEXT_MAX);
+    while (split_next(&split, post->part_max, &part).len > 0)
+        count++;
+    return count;
+}
+
+/* The answer may need fewer messages than its pieces have taken. They would look removed. */
+static void fill_all_parts(struct post *post, size_t parts)
+{
+    while (parts > 1 && post->part_max > 2 * SPLIT_FENCED_MIN && count_parts(post) < parts)
+        post->part_max -= post->part_max / 8;
 }
 
 /* Would post.text begin with the text that the first message has? */
@@ -320,27 +366,89 @@ static bool is_stopped_again(const struct post *post)
     LOCAL_BUF(copy, CHANGES_BYTES_MAX);
     LOCAL_BUF(part, CHAT_TEXT_MAX);
     return post_read_changes(post, post->replaced, &head, &changes, &copy) &&
-           slice_equal(changes.text,
-                       split_next(&split, post->thread->config->chat.message_max, &part));
+           slice_equal(changes.text, split_next(&split, post->part_max, &part));
 }
 
-/* The pieces stay in the history, so a repeated call completes what the first one has left. */
+static bool has_pieces(const struct post *post, uint64_t number)
+{
+    struct event head;
+    struct changes changes;
+    LOCAL_BUF(copy, CHANGES_BYTES_MAX);
+    return post_read_changes(post, number, &head, &changes, &copy) && changes.pieces_count > 0 &&
+           !changes.has_erased_pieces;
+}
+
+static void erase_next(void *owner);
+
+static void on_erased(void *owner, const struct command *command, const struct outcome *outcome)
+{
+    struct stream *stream = owner;
+    struct post *post = &stream->call->post;
+    (void)command;
+    if (outcome->status == 0) {
+        stream->next_place++;
+        erase_next(stream);
+    } else if (post_may_wait(post, outcome)) {
+        background_later(post->thread->background, outcome->wait_ms, erase_next, stream);
+    } else {
+        on_sent(stream, outcome);
+    }
+}
+
+/* Erases the pieces of the parts from `next_place` on, and then ends the call. */
+static void erase_next(void *owner)
+{
+    struct stream *stream = owner;
+    struct post *post = &stream->call->post;
+    struct submission submission = {
+        .command = {.kind = EVENT_PIECES_ERASED, .room = buf_slice(&post->room)},
+        .on_outcome = on_erased,
+        .owner = stream};
+    for (struct command_id id;; stream->next_place++) {
+        uint64_t number = stream->next_place == 0
+                              ? post->replaced
+                              : post_find_part(post, stream->first_id, &stream->next_place, &id);
+        submission.command.about = number;
+        if (number == 0 || has_pieces(post, number)) break;
+    }
+    if (submission.command.about == 0)
+        on_sent(stream, &(struct outcome){.status = 0});
+    else
+        submit(post->thread, &post->bot, NULL, &submission);
+}
+
+static void on_finished(void *owner, const struct outcome *outcome)
+{
+    struct stream *stream = owner;
+    if (outcome->status == 0 && count_parts(&stream->call->post) > 1)
+        erase_next(stream);
+    else
+        on_sent(stream, outcome);
+}
+
+/* A repeated call completes what the first one has left. It finds all pieces until every part is
+ * finished, because only then are they erased. */
 void slack_stop_stream(struct slack_call *call)
 {
     if (!find_stream(call)) return;
     struct stream *stream = stream_new(call);
     enum chat_rejection rejection = read_stream(stream, &call->post.text);
-    if (rejection == CHAT_ACCEPTED) convert(call);
-    if (rejection == CHAT_ACCEPTED && stream->is_finished && !is_stopped_again(&call->post))
-        rejection = CHAT_NOT_STREAMING;
+    if (rejection == CHAT_ACCEPTED && !stream->is_erased) {
+        convert(call);
+        fill_all_parts(&call->post, stream->parts);
+        if (stream->is_finished && !is_stopped_again(&call->post)) rejection = CHAT_NOT_STREAMING;
+    }
     if (rejection != CHAT_ACCEPTED) {
         refuse(stream, rejection);
         return;
     }
-    stream_free(stream);
     call_begin_message(call);
     json_add_text(call->answer, "ts", call_text(call, "ts"));
     buf_add_char(call->answer, '}');
     call->post.ends_stream = true;
-    post_send(&call->post, call_end, call);
+    stream->next_place = 0;
+    if (stream->is_erased)
+        erase_next(stream);
+    else
+        post_send(&call->post, on_finished, stream);
 }

@@ -1,7 +1,9 @@
 // Streamed answers on three nodes: chat.startStream, chat.appendStream and chat.stopStream. Each
 // call goes to the next node.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';
+import { program } from '../../lib/cluster.mjs';
 import { filesWith, verified } from '../../lib/erasure.mjs';
 import { postJson } from '../../lib/http.mjs';
 import { Site } from '../../lib/import_site.mjs';
@@ -135,6 +137,61 @@ test('pieces show as they come, and the end converts them', limit, async () => {
   await until('the page shows the edit', () => page.html.includes('>edited<'));
 });
 
+test('a growing text is formatted, unfolded, and never looks removed', limit, async () => {
+  const room = await newRoom('growing');
+  const guest = await new Guest(cluster.up[1]).signIn('kari');
+  const page = await guest.view(`/${room}`);
+  const stream = await start(room);
+  await until('the page shows that it begins', () => page.html.includes('writing…'));
+  assert.doesNotMatch((await guest.open('/')).html, /was removed/);
+  await stream.append(`\`\`\`sh\n${'rm *a*\n'.repeat(30)}done`);
+  await page.shown('done');
+  assert.match(page.html, /<pre[^]*rm \*a\*[^]*<details class="more" open>/);
+  await stream.stop();
+});
+
+test('chunks with blocks are converted once', limit, async () => {
+  const room = await newRoom('chunks');
+  const blocks = [
+    { type: 'section', text: { type: 'mrkdwn', text: '&lt;!channel&gt; *bold*' } },
+    { type: 'section', text: { type: 'plain_text', text: '# <!here> C:\\*.txt __init__' } },
+  ];
+  await call('chat.postMessage', { channel: room, blocks });
+  const stream = await start(room, { chunks: [{ type: 'blocks', blocks }] });
+  await stream.append('\u2063__then__');
+  await stream.stop({ chunks: [{ type: 'blocks', blocks }] });
+  const [posted, streamed] = await textsOf(room);
+  assert.equal(streamed, `${posted}\n**then**\n${posted}`);
+});
+
+test('a shorter answer fills its messages, also after a repeated stop', limit, async () => {
+  const room = await newRoom('shorter');
+  const stream = await start(room, { markdown_text: 'tea &amp; milk\n'.repeat(600) });
+  for (let round = 0; round < 2; round++) {
+    await stream.stop({ markdown_text: 'The end' });
+    const texts = await textsOf(room);
+    assert.equal(texts.map(text => text.trim()).join('\n'), `${'tea & milk\n'.repeat(600)}The end`);
+    assert.equal(texts.length, 3);
+  }
+});
+
+test('tail -f prints an answer once it is finished', limit, async t => {
+  const room = await newRoom('tailed');
+  const tail = spawn(program, ['tail', room, '-f', '--all', '-n', cluster.up[0].url], {
+    env: { ...process.env, LIVETEA_TOKEN: kari },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  t.after(() => tail.kill());
+  let shown = '';
+  tail.stdout.on('data', text => (shown += text));
+  const stream = await start(room, { markdown_text: 'Half ' });
+  await must(next(), `POST /api/rooms/${room}/messages`, kari, { text: 'meanwhile' });
+  await until('it prints the later message', () => shown.includes('meanwhile'));
+  await stream.stop({ markdown_text: 'and the rest' });
+  await until('it prints the answer', () => shown.includes('the rest'));
+  assert.match(shown, /^\S+ kari: meanwhile\n\S+ helper: Half and the rest\n$/i);
+});
+
 test('wrong calls get their errors, and change nothing', limit, async () => {
   const room = await newRoom('wrong');
   const errorOf = async (method, fields, token) =>
@@ -211,6 +268,38 @@ test('people are notified once, with the finished answer', limit, async () => {
   assert.deepEqual(answers(pushed(tablet)), ['Green tea']);
 });
 
+test('an answer is news for somebody who saw only its beginning', limit, async () => {
+  const [node] = cluster.up;
+  const eli = await addPerson(cluster, 'eli');
+  const phone = await subscribe(node, eli, service);
+  const guest = await new Guest(node).signIn('eli');
+  const { room } = await must(node, 'POST /api/direct', eli, { with: ['helper'] });
+  const asked = await must(node, `POST /api/rooms/${room}/messages`, eli, { text: 'Which tea?' });
+  const countIs = count =>
+    until(`${count} are unread`, async () => {
+      const { rooms } = await must(node, 'GET /api/me/unread', eli);
+      const { mentions = 0, replies = 0 } = rooms.find(one => one.room === room) ?? {};
+      return mentions + replies === count;
+    });
+  for (const more of [{}, { thread_ts: (Date.parse(asked.at) / 1000).toFixed(6) }]) {
+    const stream = await start('@eli', more);
+    await countIs(1);
+    const { messages } = await must(node, `GET /api/rooms/${room}/messages`, eli);
+    const { number } = messages.at(-1);
+    const page = await openPage(guest, `/${room}${more.thread_ts ? `/thread/${number}` : ''}`);
+    await page.look({ number, active: true });
+    if (more.thread_ts) await page.push('thread_seen', { number });
+    await countIs(0);
+    await page.look({ number: 0, away: true });
+    await stream.stop({ markdown_text: 'Sencha' });
+    await countIs(1);
+    await until('the push has come', () => phone.pushes.map(numberOf).includes(number), 30_000);
+    await page.look({ number, active: true });
+    await countIs(0);
+    await page.close();
+  }
+});
+
 test("200 pieces across a node's death equal the text in one piece", limit, async () => {
   const [streamed, whole] = [await newRoom('streamed'), await newRoom('whole')];
   const text = answerOf(12_000);
@@ -261,6 +350,14 @@ test('a removal, a purge and a deleted room erase the pieces', limit, async () =
   await finished.append(`${'word '.repeat(800)}secret-two`);
   await finished.stop();
   await call('chat.delete', finished.place);
+  // Its secret is among the pieces of the first message, but ends up in the second one.
+  const [long, text] = [await newRoom('long'), `${'word '.repeat(700)}\nsecret-five `];
+  await (await start(long, { markdown_text: text })).stop({ markdown_text: 'more '.repeat(300) });
+  await must(
+    next(),
+    `DELETE /api/rooms/${long}/messages/${(await messagesOf(long))[1].number}`,
+    kari,
+  );
   await start(kept, { markdown_text: 'secret-three' }, otherBot);
   await start(doomed, { markdown_text: 'secret-four' });
   await operate(cluster, 'POST /api/senders/other/purge', { confirm: true });
@@ -272,6 +369,10 @@ test('a removal, a purge and a deleted room erase the pieces', limit, async () =
     500,
   );
   assert.deepEqual(await textsOf(kept), ['', '', '']);
+  assert.deepEqual(
+    (await textsOf(long)).map(one => one.trim()),
+    ['word '.repeat(700).trim(), ''],
+  );
 });
 
 test(
