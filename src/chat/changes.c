@@ -274,6 +274,15 @@ static struct shared *finish(const struct buf *out)
     return shared_copy(buf_slice(out));
 }
 
+/* Those that do not depend on the newest text. */
+static unsigned flags_of(const struct changes *changes)
+{
+    return (changes->is_pinned ? FLAG_PINNED : 0u) |
+           (changes->is_only_in_thread ? FLAG_REPLY : 0u) |
+           (changes->pieces_count > 0 ? FLAG_PIECES : 0u) |
+           (changes->has_erased_pieces ? FLAG_ERASED_PIECES : 0u);
+}
+
 struct shared *changes_apply(struct slice before, const struct event *event)
 {
     struct changes changes;
@@ -292,11 +301,8 @@ struct shared *changes_apply(struct slice before, const struct event *event)
     if (event->kind == EVENT_MESSAGE_PINNED) changes.is_pinned = slice_is(event->body, "yes");
     if (event->kind == EVENT_PIECES_ERASED && changes.edits_count > changes.pieces_count)
         changes.has_erased_pieces = true;
-    unsigned flags = (is_edited ? FLAG_EDITED : 0u) | (changes.is_pinned ? FLAG_PINNED : 0u) |
-                     (changes.is_only_in_thread ? FLAG_REPLY : 0u) |
-                     (mentions.len > 0 ? FLAG_MENTIONS : 0u) |
-                     (changes.pieces_count > 0 ? FLAG_PIECES : 0u) |
-                     (changes.has_erased_pieces ? FLAG_ERASED_PIECES : 0u);
+    unsigned flags = flags_of(&changes) | (is_edited ? FLAG_EDITED : 0u) |
+                     (mentions.len > 0 ? FLAG_MENTIONS : 0u);
 
     LOCAL_BUF(out, CHANGES_BYTES_MAX);
     wire_put(&out, is_removed ? FLAG_REMOVED : flags, 1);

@@ -158,8 +158,8 @@ static void markdown_has_our_blocks(void **state)
         {MARKDOWN("  |a|b|\\r\\n  |-|-|\\r\\n  |*c*|<https://a.example|d> &#124;|"),
          "|a|b|\n|-|-|\n| *c* |[d](https://a.example) \\||"},
         {MARKDOWN("a | b\\nc"), "a | b\nc"},
-        {MARKDOWN("# a #\\n###### **b** c\\n## C#\\n#ops\\n\\nd\\n===\\ne\\n---"),
-         "**a**\n**b c**\n**C#**\n#ops\n\n**d**\n**e**"},
+        {MARKDOWN("# a #\\n###### **b** c\\n## C#\\n#ops\\n\\nx\\n===\\ne\\n---"),
+         "**a**\n**b c**\n**C#**\n#ops\n\n**x**\n**e**"},
         {MARKDOWN("a\\nb\\n---\\n* * *\\n___"), "a\nb\n──────────\n──────────\n──────────"},
         {MARKDOWN("+ a\\n    *   b\\n        1.  c\\n    * d\\n      more\\n+ [ ] e\\n+ [x] f\\n1) ### g"),
          "- a\n  * b\n    1. c\n  * d\n      more\n- ☐ e\n- ☑ f\n1) **g**"},
@@ -168,7 +168,7 @@ static void markdown_has_our_blocks(void **state)
         {MARKDOWN("1. a\\n   ```mermaid\\n   b\\n     c\\n   ```\\n2. d"), "1. a\n```\nb\n  c\n```\n2. d"},
         {MARKDOWN("````md\\n```\\na\\n````"), "```md\n``" SLACK_JOINER "`\na\n```"},
         {MARKDOWN("Run: ```\\na\\nb```\\n```ls -l\\nopen"), "Run:\n```\na\nb\n```\n```\nls -l\nopen\n```"},
-        {MARKDOWN("a\\n\\n    b\\\\*\\n\\n    c\\n\\nd\\\\\\ne\\\\"), "a\n\n```\nb\\*\n\nc\n```\n\nd\ne\\"}};
+        {MARKDOWN("a\\n\\n    b\\\\*\\n\\n    c\\n\\nx\\\\\\ne\\\\"), "a\n\n```\nb\\*\n\nc\n```\n\nx\ne\\"}};
     (void)state;
     CHECK(AS_TEXT, examples);
 }

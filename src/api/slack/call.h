@@ -58,7 +58,7 @@ bool call_find_message(struct slack_call *call, const char *name, uint64_t *numb
 bool call_find_place(struct slack_call *call, const char *name);
 
 /* Like call_end, for a call that has sent a new message. The response has its ts. */
-void call_end_posted(void *call, const struct outcome *outcome);
+void call_end_posted(void *owner, const struct outcome *outcome);
 /* Adds "channel", and begins the member "message" with what the client has sent. */
 void call_begin_message(struct slack_call *call);
 
