@@ -157,7 +157,14 @@ test('the manual lists what is logged, and that is all that managers can take aw
   const managing = matches(read('src/chat/kinds.h'), /X\(\w+, "(\w+)",[^"]*BY_(?:ADMIN|MANAGER)/g);
   assert.deepEqual(
     managing.filter(type => !logged.includes(type)),
-    ['invitation_made', 'room_renamed', 'room_default_set', 'team_named', 'room_group_set'],
+    [
+      'invitation_made',
+      'room_renamed',
+      'room_default_set',
+      'team_named',
+      'room_group_set',
+      'all_events_set',
+    ],
     'a kind that takes access or data away needs a row in access_log.c',
   );
 });

@@ -28,6 +28,7 @@ const untranslated = [
   [/^/, /Live Tea|\btea-\d|@channel|meet\.example\.com|https?:\/\/[^\s⟧]+/g],
   [/\.ava$/, /^[A-Z]{1,2}$/],
   [/^#key /, /^[A-Z2-7]+$/],
+  [/^#row-menu-\d+ code$/, /^U[0-9A-F]+$/], // a person's id for Slack apps
   [/^#time-zone |^#use-zone /, /UTC|\w+\/\w+/],
   [/^#(sessions|audit) /, /Chrome|Firefox|Linux/g],
   [/^#bot .*placeholder/, /^alerts$/],

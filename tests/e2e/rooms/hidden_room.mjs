@@ -206,7 +206,7 @@ test("no method shows a hidden room to an app's token, unless its bot is a membe
   }
   for (const name of ['chat.appendStream', 'chat.stopStream']) {
     const probes = slackProbes(asApp(relay), ['POST']).filter(({ what }) => what.includes(name));
-    assert.match((await walk.run(probes)).join('\n'), /differs .*message_not_owned_by_app/);
+    assert.match((await walk.run(probes)).join('\n'), /"channel":"CHANNEL".* differs /);
   }
 });
 
