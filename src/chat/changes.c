@@ -274,7 +274,7 @@ static struct shared *finish(const struct buf *out)
     return shared_copy(buf_slice(out));
 }
 
-/* Those that do not depend on the newest text. */
+/* Returns the flags that do not depend on the newest text. */
 static unsigned flags_of(const struct changes *changes)
 {
     return (changes->is_pinned ? FLAG_PINNED : 0u) |

@@ -301,7 +301,8 @@ struct home_page {
 
 #include "home.heex.h"
 
-/* Any other finished message has a text or a file. One that is not in memory is not finished. */
+/* Only a removed message is finished, and has neither text nor files. `last_finished` is also 0 if
+ * the message is not in memory. */
 static bool is_last_removed(const struct room_card *card)
 {
     return card->last_finished != 0 && card->last.text.len == 0 && card->last_files.len == 0;
