@@ -7,20 +7,10 @@
 #include "node/worker/viewers.h"
 #include "projections/summary.h"
 
-static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)
-{
-    return markers_up_to(reader->owner, reader->id, room);
-}
-
 static void add_rooms(struct buf *out, const struct web_thread *thread, const struct sender_id *id)
 {
     struct summary summary;
-    struct inbox_reader reader = {.projections = &thread->projections,
-                                  .accounts = thread->accounts,
-                                  .id = id,
-                                  .position = position_of,
-                                  .owner = &viewers_markers(thread->viewers)->view};
-    inbox_open(&reader);
+    struct inbox_reader reader = page_markers_inbox(viewers_markers(thread->viewers), id);
     summary_load(&summary, &reader);
     json_open_array(out, "rooms");
     for (size_t i = 0; i < summary.count; i++) {

@@ -206,11 +206,6 @@ static void search_room(struct missed *missed, const struct inbox_reader *reader
     room_access_unref(missed->room);
 }
 
-static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)
-{
-    return markers_up_to(reader->owner, reader->id, room);
-}
-
 static void search(struct missed *missed)
 {
     uint64_t confirmed = missed->account->address_number,
@@ -219,13 +214,9 @@ static void search(struct missed *missed)
     missed->now_ms = missed->thread->report->cluster.time_ms;
     missed->oldest_ms = INT64_MAX;
 
-    struct inbox_reader reader = {.projections = &missed->thread->projections,
-                                  .accounts = missed->thread->accounts,
-                                  .id = &missed->account->id,
-                                  .position = position_of,
-                                  .owner = &viewers_markers(missed->thread->viewers)->view};
+    struct inbox_reader reader =
+        page_markers_inbox(viewers_markers(missed->thread->viewers), &missed->account->id);
     LOCAL_BUF(rooms, INBOX_ARRAY_MAX);
-    inbox_open(&reader);
     inbox_rooms(&rooms, &reader);
     const uint64_t *all = (const void *)rooms.at;
     for (size_t i = 0; i < rooms.len / sizeof *all; i++)

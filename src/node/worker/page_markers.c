@@ -173,3 +173,20 @@ void page_markers_close(struct page_markers *markers)
 {
     shared_unref_all(markers->view.buckets, READ_BUCKETS);
 }
+
+static uint64_t position_of(const struct inbox_reader *reader, const struct room_key *room)
+{
+    return markers_up_to(reader->owner, reader->id, room);
+}
+
+struct inbox_reader page_markers_inbox(const struct page_markers *markers,
+                                       const struct sender_id *id)
+{
+    struct inbox_reader reader = {.projections = &markers->thread->projections,
+                                  .accounts = markers->thread->accounts,
+                                  .id = id,
+                                  .position = position_of,
+                                  .owner = &markers->view};
+    inbox_open(&reader);
+    return reader;
+}

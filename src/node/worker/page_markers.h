@@ -13,6 +13,7 @@
 #pragma once
 #include "node/thread_messages.h"
 #include "pages/page.h"
+#include "projections/inbox.h"
 
 enum { MARKER_PAGES_PER_TURN = 32 };
 
@@ -38,6 +39,10 @@ void page_markers_init(struct page_markers *markers, struct web_thread *thread);
 /* Closes its handle. Call page_markers_close after the loop has ended. */
 void page_markers_stop(struct page_markers *markers);
 void page_markers_close(struct page_markers *markers);
+
+/* Opens a person's inbox without a page. It is valid during this turn of the loop. */
+struct inbox_reader page_markers_inbox(const struct page_markers *markers,
+                                       const struct sender_id *id);
 
 void page_markers_add(struct page_markers *markers, struct reading *reading, struct live *live);
 /* Sends the last position to the domain thread. live->route must still be that of the page. */
