@@ -1346,15 +1346,111 @@ paths:
     post:
       tags: [Accounts]
       operationId: makeToken
-      summary: Make your token, or replace it
+      summary: Make your token without a name, or replace it
+      description: A named token gets 403 `needs_session`.
       security: *person
       responses: *secret
     delete:
       tags: [Accounts]
       operationId: revokeToken
-      summary: Revoke your token
+      summary: Revoke your token without a name
       security: *person
       responses: *gone
+  /api/me/tokens:
+    post:
+      tags: [Accounts]
+      operationId: makeNamedToken
+      summary: Make a named token
+      description: >-
+        Needs a session's token, or answers 403 `needs_session`. With 20 named tokens, it answers 409
+        `too_many_tokens`.
+      security: *person
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, access]
+              properties:
+                name: {type: string, description: 1 to 40 characters. Administrators see it in the audit log}
+                access: &access
+                  enum: [read, write, full]
+                  description: '`read` and `write` open only `/api/mcp`. Other routes answer 403 `limited_token`'
+                rooms:
+                  type: array
+                  minItems: 1
+                  maxItems: 50
+                  items: {type: string}
+                  description: The keys of the only rooms that it opens. `write` needs it, and `full` takes none
+                expires_at: {type: string, format: date-time, description: 'Without it, the token does not expire'}
+      responses:
+        '201':
+          description: Its `token` is shown only now
+          content: {application/json: {schema: {$ref: '#/components/schemas/NamedToken'}}}
+        default: {$ref: '#/components/responses/Error'}
+    get:
+      tags: [Accounts]
+      operationId: listNamedTokens
+      summary: Your named tokens
+      security: *person
+      responses:
+        '200':
+          description: The oldest first, without expired ones
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tokens]
+                properties:
+                  tokens: {type: array, items: {$ref: '#/components/schemas/NamedToken'}}
+        default: {$ref: '#/components/responses/Error'}
+  /api/me/tokens/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: integer}, example: 1}]
+    delete:
+      tags: [Accounts]
+      operationId: revokeNamedToken
+      summary: Revoke a named token
+      security: *person
+      responses: *gone
+  /api/mcp:
+    post:
+      tags: [Accounts]
+      operationId: callMcp
+      summary: The Model Context Protocol, for a person's assistant
+      description: >-
+        Takes one JSON-RPC request, as in the protocol's transport Streamable HTTP. `tools/list`
+        describes the tools. With `accounts.assistants` off, it answers 403 `assistants_off`.
+      security: *person
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [jsonrpc, method]
+              properties:
+                jsonrpc: {const: '2.0'}
+                id: {type: [string, integer]}
+                method: {type: string}
+                params: {type: object, additionalProperties: true}
+      responses:
+        '200':
+          description: A result, or an error of JSON-RPC
+          content: &rpc
+            application/json:
+              schema:
+                type: object
+                properties:
+                  jsonrpc: {const: '2.0'}
+                  id: {type: [string, integer]}
+                  result: {type: object, additionalProperties: true}
+                  error: {description: 'An object of JSON-RPC, or a code as on other routes'}
+                  message: {type: string}
+        '202': {description: A notification was accepted}
+        '400': {description: 'The request, its version or one of its headers is invalid', content: *rpc}
+        '404': {description: 'The method is unknown, from version 2026-07-28 on', content: *rpc}
+        default: {$ref: '#/components/responses/Error'}
   /api/me/picture:
     put:
       tags: [Accounts]
@@ -2526,7 +2622,7 @@ components:
             guest_created, guest_invited, guest_role_set, codes_guessed, settings_named,
             app_lease_set, language_set, manager_set, guest_bot_created, email_set,
             mail_choice_set, mail_sent, invitation_addressed, later_held, emoji_set,
-            text_appended, pieces_erased, all_events_set]
+            text_appended, pieces_erased, all_events_set, named_token_made, tokens_ended]
           description: Messages have none. Later releases add types, so skip unknown ones
         number: {type: integer, format: int64, minimum: 1, description: Position in the history of all rooms}
         index: {type: integer, format: int64, minimum: 0, description: "Position in raft's log; 0 with `imported`"}
@@ -2769,6 +2865,20 @@ components:
         by: {type: string, description: Who made a listed invitation}
         client: {type: string, description: The browser or program of a listed session}
         current: {type: boolean, description: This request came with the listed session}
+    NamedToken:
+      type: object
+      required: [id, name, access, created_at]
+      properties:
+        id: {type: integer, format: int64}
+        name: {type: string}
+        access: *access
+        rooms:
+          type: array
+          items: {type: string}
+          description: Only if it is limited to rooms. Lacks those that you can no longer see
+        created_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+        token: {type: string, description: Only when it is made}
     Sessions:
       type: object
       required: [sessions]

@@ -15,7 +15,11 @@ This is the manual of Live Tea. Choose a task, or search this page with your bro
 
 /** Each page of docs belongs to one group of readers. */
 const GROUPS = [
-  { title: 'Chatting', readers: 'for members and guests', pages: 'using rooms markup emoji' },
+  {
+    title: 'Chatting',
+    readers: 'for members and guests',
+    pages: 'using rooms markup emoji assistants',
+  },
   {
     title: 'Managing a team',
     readers: 'for administrators',

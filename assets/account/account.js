@@ -9,11 +9,12 @@ import { tr } from "../base/words.js";
 
 history.replaceState(null, "");
 
-const secret = /** @type {HTMLInputElement | HTMLTextAreaElement | null} */ (document.getElementById("secret"));
-const copy = document.getElementById("copy");
-if (secret && copy) {
+for (const id of ["configuration", "secret"]) {
+  const secret = /** @type {HTMLInputElement | HTMLTextAreaElement | null} */ (document.getElementById(id));
+  const copy = secret?.nextElementSibling;
+  if (!secret || !(copy instanceof HTMLButtonElement)) continue;
   copy.hidden = false;
-  secret.select();
+  if (secret.autofocus) secret.select();
   copy.onclick = () => {
     secret.select();
     if (document.execCommand("copy")) copy.textContent = tr("Copied"); // also works over plain HTTP

@@ -18,8 +18,11 @@ const struct account *let_in_account(const struct accounts *accounts,
                                      const struct outsider *outsider);
 /* own.c: a person's own account */
 extern const struct action action_rename, action_set_status, action_change_password,
-    action_check_password, action_end_session, action_make_token, action_end_token,
-    action_set_picture, action_drop_picture, action_change_me;
+    action_check_password, action_end_session, action_set_picture, action_drop_picture,
+    action_change_me;
+/* tokens.c */
+extern const struct action action_make_token, action_end_token, action_make_named_token,
+    action_end_named_token;
 /* emoji.c */
 extern const struct action action_add_emoji, action_remove_emoji;
 /* language.c. The browser's language is task->language. */
@@ -98,6 +101,13 @@ bool plan_take_name(struct task *task, struct slice typed);
 void plan_add_names(struct task *task);
 /* Plans that task->account joins or leaves the rooms for newcomers. */
 void plan_default_rooms(struct task *task, enum event_kind kind);
-/* A form that changes how a person signs in offers to end the token that they made before. */
+/* A form that changes how a person signs in offers to end the tokens that they made before. */
 #define END_TOKEN_FIELD "end_token", .type = FIELD_FLAG, .is_form_only = true
 void plan_end_token_if_asked(struct task *task);
+/* Plans to end all tokens of task->account, with and without names. */
+void plan_end_tokens(struct task *task);
+/* Fails the task if the credential is NULL, or of another kind. */
+void plan_end_credential(struct task *task, const struct credential *credential,
+                         enum credential_kind kind);
+
+#define ASSISTANTS_OFF N_("An administrator has switched assistants off in this chat.")

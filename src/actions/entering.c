@@ -245,19 +245,17 @@ static bool plan_take_forgotten_link(struct task *task)
     task->proof = account->proof_number;
     memcpy(task->login, account->login, sizeof task->login);
     task_check_code(task, account);
-    const struct credential *token = account_first(account, CREDENTIAL_TOKEN);
-    if (token != NULL) {
-        struct task_step *step = task_add(task, EVENT_CREDENTIAL_ENDED);
-        step->body.number = token->number;
-        step->may_be_done = true;
-    }
+    if (account_has_token(account)) plan_end_tokens(task);
     return true;
 }
 
 static void plan_reset(struct task *task)
 {
-    if (!plan_take_forgotten_link(task) && !plan_take_reset_link(task)) return;
+    bool is_forgotten = plan_take_forgotten_link(task);
+    if (!is_forgotten && !plan_take_reset_link(task)) return;
     if (!task_add_password(task, "new_password")) return;
+    /* Until that step has ended the sessions, a thief can make more tokens. */
+    if (is_forgotten) plan_end_tokens(task);
     plan_confirm_link_address(task);
     task_add_session(task, WAY_PASSWORD);
 }

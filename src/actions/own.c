@@ -41,13 +41,6 @@ static void plan_set_status(struct task *task)
     }
 }
 
-void plan_end_token_if_asked(struct task *task)
-{
-    const struct credential *token = account_first(own_account(task), CREDENTIAL_TOKEN);
-    if (token != NULL && params_flag(&task->params, "end_token"))
-        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = token->number;
-}
-
 /* It comes before linking, which deletes the second factor. */
 static void plan_check_password(struct task *task)
 {
@@ -66,30 +59,11 @@ static void plan_change_password(struct task *task)
     task_add_session(task, WAY_PASSWORD);
 }
 
-static void add_end(struct task *task, const struct credential *credential,
-                    enum credential_kind kind)
-{
-    if (credential == NULL || credential->kind != kind)
-        task_reject(task, CHAT_NO_CREDENTIAL);
-    else
-        task_add(task, EVENT_CREDENTIAL_ENDED)->body.number = credential->number;
-}
-
 static void plan_end_session(struct task *task)
 {
     bool is_current = slice_is(task_field(task, "id"), "current");
     uint64_t number = is_current ? task->session : params_number(&task->params, "id", 0);
-    add_end(task, account_credential(own_account(task), number), CREDENTIAL_SESSION);
-}
-
-static void plan_make_token(struct task *task)
-{
-    task_add_credential(task, EVENT_TOKEN_SET);
-}
-
-static void plan_end_token(struct task *task)
-{
-    add_end(task, account_first(own_account(task), CREDENTIAL_TOKEN), CREDENTIAL_TOKEN);
+    plan_end_credential(task, account_credential(own_account(task), number), CREDENTIAL_SESSION);
 }
 
 static void plan_set_picture(struct task *task)
@@ -130,8 +104,6 @@ const struct action action_check_password = {
     .plan = plan_check_password};
 const struct action action_end_session = {
     .access = ACTION_PERSON, .target = "id", .plan = plan_end_session};
-const struct action action_make_token = {.access = ACTION_PERSON, .plan = plan_make_token};
-const struct action action_end_token = {.access = ACTION_PERSON, .plan = plan_end_token};
 const struct action action_set_picture = {
     .access = ACTION_PERSON, .fields = FIELDS({.name = "upload"}), .plan = plan_set_picture};
 const struct action action_drop_picture = {.access = ACTION_PERSON, .plan = plan_drop_picture};

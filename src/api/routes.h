@@ -33,6 +33,7 @@
     X(ROUTE_METRICS, "/metrics", ROUTE_READS, FOR_TRUSTED, handle_metrics)                        \
     X(ROUTE_API_ROOMS, "/api/rooms", ROUTE_READS, FOR_API, handle_rooms)                          \
     X(ROUTE_API_SEARCH, "/api/search", ROUTE_READS, FOR_API, handle_search)                       \
+    X(ROUTE_MCP, "/api/mcp", ROUTE_WRITES, FOR_ASSISTANTS, handle_mcp)                            \
     X(ROUTE_SEND, "/api/rooms/:room/messages", ROUTE_WRITES, FOR_API, handle_send)                \
     X(ROUTE_API_MESSAGES, "/api/rooms/:room/messages", ROUTE_READS, FOR_API, handle_messages)     \
     X(ROUTE_WEBHOOK, "/api/hooks/:room/:token", ROUTE_WRITES, FOR_WEBHOOKS, handle_webhook)       \
@@ -58,6 +59,7 @@
     X(ROUTE_ROOM_MEMBERS, "/api/rooms/:room/members", ROUTE_READS, FOR_API, handle_members)       \
     X(ROUTE_SESSIONS, "/api/sessions", ROUTE_READS, FOR_ACCOUNTS, handle_sessions)                \
     X(ROUTE_ME, "/api/me", ROUTE_READS, FOR_ACCOUNTS, handle_me)                                  \
+    X(ROUTE_MY_TOKENS, "/api/me/tokens", ROUTE_READS, FOR_ACCOUNTS, handle_tokens)                \
     X(ROUTE_MY_EVENTS, "/api/me/events", ROUTE_READS, FOR_API, handle_events)                     \
     X(ROUTE_MY_UNREAD, "/api/me/unread", ROUTE_READS, FOR_SCRIPTS, handle_unread)                 \
     X(ROUTE_MY_LATER, "/api/me/later", ROUTE_READS, FOR_ACCOUNTS, handle_later)                   \
@@ -168,6 +170,10 @@
       reply_account)                                                                              \
     X(ROUTE_END_TOKEN, "/api/me/token", ROUTE_DELETES, FOR_ACCOUNTS, action_end_token,            \
       reply_account)                                                                              \
+    X(ROUTE_MAKE_NAMED_TOKEN, "/api/me/tokens", ROUTE_WRITES, FOR_ACCOUNTS,                       \
+      action_make_named_token, reply_named_token)                                                 \
+    X(ROUTE_END_NAMED_TOKEN, "/api/me/tokens/:id", ROUTE_DELETES, FOR_ACCOUNTS,                   \
+      action_end_named_token, reply_account)                                                      \
     X(ROUTE_SET_PICTURE, "/api/me/picture", ROUTE_PUTS, FOR_ACCOUNTS, action_set_picture,         \
       reply_account)                                                                              \
     X(ROUTE_DROP_PICTURE, "/api/me/picture", ROUTE_DELETES, FOR_ACCOUNTS, action_drop_picture,    \

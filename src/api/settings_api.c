@@ -68,6 +68,7 @@ static void change(const struct call *call, uint64_t number, struct slice old)
         (json_text(call->changes, "ui.language").len > 0 &&
          format < event_kinds[EVENT_LANGUAGE_SET].format) ||
         (json_text(call->changes, "accounts.newcomers").len > 0 && format < FORMAT_NEWCOMERS) ||
+        (json_text(call->changes, "accounts.assistants").len > 0 && format < FORMAT_NAMED_TOKENS) ||
         (json_text(call->changes, "ui.call_url").len > 0 && format < FORMAT_CALLS)) {
         rejection_respond(ctx, CHAT_NOT_YET);
         return;

@@ -174,14 +174,21 @@ static const struct credential *find_account(const struct auth_request *request,
     error->problem =
         unknown_or_ahead(request, credential == NULL && directory_may_lag(&request->directory, ref,
                                                                           request->applied));
-    if (credential == NULL || credential->kind > CREDENTIAL_SESSION) return NULL;
+    if (credential == NULL || is_link_kind(credential->kind)) return NULL;
     caller->principal = principal_of(account);
     caller->credential = credential_ref_of(account, credential);
     caller->has_credential = true;
-    caller->has_lapsed_role = credential->kind == CREDENTIAL_TOKEN &&
+    bool is_limited = grant_is_limited(account_grant(account, credential->number));
+    caller->has_lapsed_role = is_token_kind(credential->kind) && !is_limited &&
                               directory_role_has_lapsed(&request->directory, account);
-    if (caller->has_lapsed_role) caller->principal.is_admin = false;
-    return credential;
+    if (caller->has_lapsed_role || is_limited) caller->principal.is_admin = false;
+    if (!is_limited) return credential;
+    caller->principal.limited_token = credential->number;
+    if (request->access == FOR_ASSISTANTS || !request->has_route) return credential;
+    fail(error, AUTH_OTHER, 403, "limited_token",
+         "This token is for an assistant, and opens only /api/mcp. For other routes, make one with "
+         "full access.");
+    return NULL;
 }
 
 /* Explains why a token fails if it only falls short of the sign-in rule. Returns false. */
@@ -369,6 +376,7 @@ bool authenticate(const struct auth *auth, const struct auth_request *request,
     case FOR_SCRIPTS: return find_api_client(auth, request, caller, error);
     case FOR_FILES: return find_file_reader(auth, request, caller, error);
     case FOR_ACCOUNTS: return caller->has_token || find_manager(auth, request, caller, error);
+    case FOR_ASSISTANTS: error->problem = AUTH_UNKNOWN_TOKEN; return caller->has_token;
     case FOR_WEBHOOKS:
     case FOR_SLACK:
         return find_bot(request, request->bot_token, caller, error) || error->problem != AUTH_AHEAD;

@@ -33,12 +33,13 @@ enum route_access {
     FOR_BROWSERS,
     FOR_SIGN_IN, /* browsers that need not be signed in */
     FOR_API,
-    FOR_SCRIPTS,  /* as FOR_API, or a cookie with an Origin, which the route must check */
-    FOR_FILES,    /* as FOR_API, or a reader's token in the URL (chat/file_tokens.h) */
-    FOR_ACCOUNTS, /* a token, or an operator */
-    FOR_WEBHOOKS, /* with a wrong token the principal is anonymous, and the route rejects it */
-    FOR_SLACK,    /* the same, also for a wrong token in the header */
-    FOR_PROBES,   /* also under a host name that is not ours: load balancers and monitors */
+    FOR_SCRIPTS,    /* as FOR_API, or a cookie with an Origin, which the route must check */
+    FOR_FILES,      /* as FOR_API, or a reader's token in the URL (chat/file_tokens.h) */
+    FOR_ACCOUNTS,   /* a token, or an operator */
+    FOR_ASSISTANTS, /* a token, which may be limited (chat/grant.h); no other access takes those */
+    FOR_WEBHOOKS,   /* with a wrong token the principal is anonymous, and the route rejects it */
+    FOR_SLACK,      /* the same, also for a wrong token in the header */
+    FOR_PROBES,     /* also under a host name that is not ours: load balancers and monitors */
     /* If http.admin_listen is set, only that listener serves the following ones. */
     FOR_MONITORS, /* everybody, but see caller.is_trusted */
     FOR_TRUSTED,  /* see trusted_networks.h */
@@ -60,6 +61,7 @@ struct auth_request {
     enum route_access access;
     struct slice bot_token; /* only FOR_WEBHOOKS and FOR_SLACK: api/slack/token.h */
     bool skipped_login;     /* the path began with "/api/by-token" */
+    bool has_route;         /* otherwise the answer will be 404 or 405 */
     struct directory directory;
     uint64_t applied;                /* the newest event here */
     bool has_waited;                 /* for later events, so AUTH_AHEAD is not returned again */

@@ -14,7 +14,7 @@ struct source { /* how errors speak of a field */
 };
 
 static const struct source in_body = {"body's member", '\''}, in_query = {"parameter", '"'},
-                           in_form = {"field", '"'};
+                           in_form = {"field", '"'}, in_tool = {"argument", '\''};
 
 static const struct {
     enum json_type json;
@@ -182,6 +182,26 @@ bool fields_read_json(struct params *params, const struct field *fields, const s
     }
     params_read_json(params, body);
     return check_values(params, fields, &in_body, error);
+}
+
+bool fields_read_arguments(struct params *params, const struct field *fields,
+                           const struct json *arguments, struct field_error *error)
+{
+    struct slice name;
+    void *walk = NULL;
+    for (const struct json *value; (value = json_member(arguments, &walk, &name)) != NULL;) {
+        const struct field *field = find_field(fields, name);
+        enum json_type type = json_type(value);
+        if (field == NULL) return fail_unknown(error, &in_tool, fields, name);
+        if (type != JSON_T_STRING && type != JSON_T_NUMBER && type != JSON_T_NULL)
+            return fail_value(error, &in_tool, field);
+    }
+    params_read_json(params, arguments);
+    size_t kept = 0;
+    for (size_t i = 0; i < params->count; i++)
+        if (params->fields[i].value.len > 0) params->fields[kept++] = params->fields[i];
+    params->count = kept;
+    return check_values(params, fields, &in_tool, error);
 }
 
 /* ---- queries ---- */

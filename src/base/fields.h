@@ -38,6 +38,7 @@ struct field {
     uint64_t least, most; /* of a number; most 0 = no limit */
     const char *choices;  /* separated by blanks */
     const char *expected; /* completes "must be ..." in errors; NULL = the type or range does */
+    const char *help;     /* explains it in a generated schema, or NULL */
     const char *code;     /* the error code for a missing or out-of-range value, or NULL */
 };
 
@@ -58,6 +59,10 @@ enum query_rule {
  * its field's JSON type. */
 bool fields_read_json(struct params *params, const struct field *fields, const struct json *body,
                       struct field_error *error);
+/* Reads the arguments of a tool, which has only texts and numbers. It forgives the habits of
+ * language models: a number in quotes counts, and null or "" means that the argument is missing. */
+bool fields_read_arguments(struct params *params, const struct field *fields,
+                           const struct json *arguments, struct field_error *error);
 /* Reads a query string. `params` gets only the declared parameters. */
 bool fields_read_query(struct params *params, const struct field *fields, struct slice query,
                        enum query_rule rule, struct field_error *error);

@@ -60,6 +60,19 @@ const struct credential *account_subscriber(const struct account *account, uint6
     return NULL;
 }
 
+const struct grant *account_grant(const struct account *account, uint64_t token)
+{
+    for (size_t i = 0; account != NULL && i < account->grants_count; i++)
+        if (account->grants[i].token == token) return &account->grants[i];
+    return NULL;
+}
+
+bool account_has_token(const struct account *account)
+{
+    return account_first(account, CREDENTIAL_TOKEN) != NULL ||
+           account_first(account, CREDENTIAL_NAMED_TOKEN) != NULL;
+}
+
 bool account_only_writes(const struct account *bot)
 {
     const struct credential *token = account_first(bot, CREDENTIAL_TOKEN);
@@ -74,39 +87,64 @@ const struct membership *account_membership(const struct account *account,
                    sizeof *account->memberships, id_compare);
 }
 
-struct shared *account_new_with_items(size_t credentials, size_t memberships, size_t items)
+struct shared *account_new(struct account_space space)
 {
-    size_t memberships_at = sizeof(struct account) + credentials * sizeof(struct credential);
-    size_t items_at = memberships_at + memberships * sizeof(struct membership);
-    struct shared *bytes = shared_new(items_at + items * sizeof(struct item));
+    size_t memberships_at = sizeof(struct account) + space.credentials * sizeof(struct credential);
+    size_t items_at = memberships_at + space.memberships * sizeof(struct membership);
+    size_t grants_at = items_at + space.items * sizeof(struct item);
+    struct shared *bytes = shared_new(grants_at + space.grants * sizeof(struct grant));
     *(struct account *)(void *)bytes->bytes =
         (struct account){.memberships = (void *)(bytes->bytes + memberships_at),
-                         .items = (void *)(bytes->bytes + items_at)};
+                         .items = (void *)(bytes->bytes + items_at),
+                         .grants = (void *)(bytes->bytes + grants_at)};
     return bytes;
 }
 
-struct shared *account_new(size_t credentials, size_t memberships)
+static size_t copy_parts(void *to, const void *from, size_t count, size_t size)
 {
-    return account_new_with_items(credentials, memberships, 0);
+    if (count > 0) memcpy(to, from, count * size);
+    return count;
+}
+
+struct shared *account_copy(const struct account *account, struct account_space more)
+{
+    struct shared *bytes = account_new(
+        (struct account_space){.credentials = account->credentials_count + more.credentials,
+                               .memberships = account->memberships_count + more.memberships,
+                               .items = account->items_count + more.items,
+                               .grants = account->grants_count + more.grants});
+    struct account *copy = (void *)bytes->bytes;
+    memcpy(copy, account, offsetof(struct account, memberships));
+    copy->credentials_count = copy_parts(copy->credentials, account->credentials,
+                                         account->credentials_count, sizeof *copy->credentials);
+    copy->memberships_count = copy_parts(copy->memberships, account->memberships,
+                                         account->memberships_count, sizeof *copy->memberships);
+    copy->items_count =
+        copy_parts(copy->items, account->items, account->items_count, sizeof *copy->items);
+    copy->grants_count =
+        copy_parts(copy->grants, account->grants, account->grants_count, sizeof *copy->grants);
+    return bytes;
 }
 
 /* ---- credentials ---- */
 
 enum { /* sets of kinds */
        TOKEN = 1 << CREDENTIAL_TOKEN,
+       ALL_TOKENS = TOKEN | 1 << CREDENTIAL_NAMED_TOKEN,
        SESSIONS = 1 << CREDENTIAL_SESSION,
        INVITATIONS = 1 << CREDENTIAL_INVITATION,
        RESET_LINK = 1 << CREDENTIAL_RESET_LINK,
-       EVERYTHING = TOKEN | SESSIONS | INVITATIONS | RESET_LINK
+       EVERYTHING = ALL_TOKENS | SESSIONS | INVITATIONS | RESET_LINK
 };
 
 static const unsigned ended_by[EVENT_KINDS] = {
     [EVENT_TOKEN_SET] = TOKEN,
+    [EVENT_TOKENS_ENDED] = ALL_TOKENS,
     [EVENT_PASSWORD_SET] = SESSIONS | RESET_LINK,
     [EVENT_IDENTITY_LINKED] = SESSIONS | RESET_LINK,
     [EVENT_FACTOR_SET] = SESSIONS, /* so every session after a password has had a code */
-    [EVENT_RESET_LINK_MADE] = TOKEN | SESSIONS | RESET_LINK,
-    [EVENT_PROVIDER_REFUSED] = TOKEN | SESSIONS | INVITATIONS,
+    [EVENT_RESET_LINK_MADE] = ALL_TOKENS | SESSIONS | RESET_LINK,
+    [EVENT_PROVIDER_REFUSED] = ALL_TOKENS | SESSIONS | INVITATIONS,
     [EVENT_GUEST_ROLE_SET] = INVITATIONS,
     [EVENT_ACCOUNT_DEACTIVATED] = EVERYTHING,
     [EVENT_ACCOUNT_ERASED] = EVERYTHING,
@@ -211,6 +249,10 @@ static void keep_credentials(struct account *after, const struct account *before
         if (keeps_expired || credential.ends_ms > event->at_ms)
             after->credentials[after->credentials_count++] = credential;
     }
+    after->grants_count = 0;
+    for (size_t i = 0; i < before->grants_count; i++)
+        if (account_credential(after, before->grants[i].token) != NULL)
+            after->grants[after->grants_count++] = before->grants[i];
 }
 
 /* Erases the addresses that the account's links no longer have. */
@@ -241,6 +283,16 @@ static void add_credential(struct account *account, const struct event *event,
     if (credential.kind == CREDENTIAL_SESSION)
         credential.ends_ms = event->at_ms + (lasts ? SESSION_MS : SESSION_EXTERNAL_MS);
     account->credentials[account->credentials_count++] = credential;
+}
+
+static void add_grant(struct account *account, const struct event *event,
+                      const struct account_body *body)
+{
+    if (event->is_erased) return;
+    struct grant *grant = &account->grants[account->grants_count++];
+    *grant = (struct grant){.token = event->number, .access = body->access};
+    memcpy(grant->name, body->text.at, body->text.len);
+    (void)grant_read_rooms(grant, body->rooms);
 }
 
 /* ---- the other members ---- */
@@ -386,7 +438,9 @@ static void change(struct account *account, const struct event *event,
     case EVENT_PUSH_KEY_MADE:
         account->has_push_key = slice_to_bytes(body->text, account->push_key, PUSH_PRIVATE_SIZE);
         break;
+    case EVENT_NAMED_TOKEN_MADE: add_grant(account, event, body); break;
     case EVENT_TOKEN_SET:
+    case EVENT_TOKENS_ENDED:
     case EVENT_INVITATION_MADE:
     case EVENT_INVITATION_ADDRESSED:
     case EVENT_CREDENTIAL_ENDED:
@@ -411,12 +465,13 @@ static void set_times_back(struct account *account, const struct event *event)
     int64_t now_ms = event->at_ms, since_ms = (int64_t)since;
     for (size_t i = 0; i < account->credentials_count; i++) {
         struct credential *credential = &account->credentials[i];
-        bool is_link = credential->kind > CREDENTIAL_SESSION;
+        bool has_set_end = is_link_kind(credential->kind) ||
+                           (is_token_kind(credential->kind) && credential->ends_ms != AT_MS_MAX);
         if (credential->kind == CREDENTIAL_SESSION && credential->ends_ms > now_ms + SESSION_MS)
             credential->ends_ms = since_ms + SESSION_MS;
         if (credential->made_ms < now_ms) continue;
-        /* A link that ends before it was made has its end from a clock that was right again. */
-        if (is_link && credential->ends_ms > credential->made_ms)
+        /* One that ends before it was made has its end from a clock that was right again. */
+        if (has_set_end && credential->ends_ms > credential->made_ms)
             credential->ends_ms -= credential->made_ms - since_ms;
         credential->made_ms = since_ms;
     }
@@ -482,24 +537,22 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     if (before == NULL && !(creates && is_subject)) return NULL;
     if (before == NULL) before = &nobody;
     size_t count = before->memberships_count;
-    struct shared *bytes = account_new_with_items(before->credentials_count + 1, count + 1,
-                                                  before->items_count + is_item_kind(event->kind));
+    struct shared *bytes = account_copy(
+        before, (struct account_space){.credentials = 1,
+                                       .memberships = 1,
+                                       .items = is_item_kind(event->kind),
+                                       .grants = event->kind == EVENT_NAMED_TOKEN_MADE});
     struct account *after = (void *)bytes->bytes;
+    /* Creating or erasing the account clears these pointers. */
     struct membership *memberships = after->memberships;
     struct item *items = after->items;
-    *after = *before;
-    after->items = items;
-    if (before->items_count > 0) memcpy(items, before->items, before->items_count * sizeof *items);
+    struct grant *grants = after->grants;
     bool records_guest = before->role == ROLE_OPERATOR &&
                          account_body_brings_guest(&body, event->kind, event->version);
     if (records_guest) after->guest_number = event->number;
     /* Somebody else's new role or link must end none of the operator's invitations. */
-    if (records_guest && !is_subject && !sender_id_equal(id, &body.inviter))
-        memcpy(after->credentials, before->credentials,
-               before->credentials_count * sizeof *before->credentials);
-    else
+    if (!records_guest || is_subject || sender_id_equal(id, &body.inviter))
         keep_credentials(after, before, event, &body);
-    if (count > 0) memcpy(memberships, before->memberships, count * sizeof *memberships);
     if (event->kind == EVENT_TIME_SET_BACK) set_times_back(after, event);
     if (event->kind == EVENT_GUEST_ROLE_SET) memberships_demote(memberships, count);
     if (kind_has(event->kind, KIND_MEMBERSHIP))
@@ -513,5 +566,6 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     if (after->slack_id[0] == '\0') memcpy(after->slack_id, before->slack_id, SLACK_ID_MAX);
     after->memberships = memberships;
     after->items = items;
+    after->grants = grants;
     return bytes;
 }

@@ -54,6 +54,7 @@
 #pragma once
 #include "base/words.h"
 #include "chat/bots.h"
+#include "chat/grant.h"
 #include "chat/mail_address.h"
 #include "chat/membership.h"
 #include "chat/notifications.h"
@@ -98,8 +99,19 @@ enum credential_kind {
     CREDENTIAL_TOKEN, /* for scripts and bots; an account has at most one */
     CREDENTIAL_SESSION,
     CREDENTIAL_INVITATION, /* belongs to the account that made it */
-    CREDENTIAL_RESET_LINK  /* belongs to the account that it opens; at most one */
+    CREDENTIAL_RESET_LINK, /* belongs to the account that it opens; at most one */
+    CREDENTIAL_NAMED_TOKEN /* a person's; it has a grant */
 };
+
+static inline bool is_link_kind(enum credential_kind kind)
+{
+    return kind == CREDENTIAL_INVITATION || kind == CREDENTIAL_RESET_LINK;
+}
+
+static inline bool is_token_kind(enum credential_kind kind)
+{
+    return kind == CREDENTIAL_TOKEN || kind == CREDENTIAL_NAMED_TOKEN;
+}
 
 /* What a bot's token may do. Pages show it; the token's own prefix decides (bots.h). */
 enum token_scope { SCOPE_UNKNOWN, SCOPE_WRITE, SCOPE_READ, SCOPES };
@@ -242,6 +254,8 @@ struct account {
     size_t memberships_count;
     struct item *items; /* only the operator; sorted by kind and name; after the memberships */
     size_t items_count;
+    struct grant *grants; /* one for each named token, oldest first; after the items */
+    size_t grants_count;
 
     size_t credentials_count;
     struct credential credentials[]; /* oldest first; some may have expired */
@@ -318,15 +332,24 @@ uint8_t account_language(const struct account *account, uint8_t otherwise);
 const struct credential *account_credential(const struct account *account, uint64_t number);
 const struct credential *account_first(const struct account *account, enum credential_kind kind);
 const struct credential *account_subscriber(const struct account *account, uint64_t subscription);
+const struct grant *account_grant(const struct account *account, uint64_t token);
+/* Does it have a token, with or without a name? `account` may be NULL. */
+bool account_has_token(const struct account *account);
 /* Is the bot's token known to only write? A token from before FORMAT_BOT_TALK has no scope. */
 bool account_only_writes(const struct account *bot);
 
 /* Returns NULL if the account is NULL, or not in that room. */
 const struct membership *account_membership(const struct account *account,
                                             const struct room_id *room);
-/* Makes an account without contents, with space for this many credentials and memberships. */
-struct shared *account_new(size_t credentials, size_t memberships);
-struct shared *account_new_with_items(size_t credentials, size_t memberships, size_t items);
+
+struct account_space {
+    size_t credentials, memberships, items, grants;
+};
+
+/* Makes an account without contents, with space for this many parts. */
+struct shared *account_new(struct account_space space);
+/* Makes a copy with space for this many more. */
+struct shared *account_copy(const struct account *account, struct account_space more);
 
 /* A login has 1 to LOGIN_MAX of a-z 0-9 . _ -, and begins and ends with a letter or digit. */
 bool login_is_valid(struct slice login);
@@ -352,6 +375,8 @@ struct account_body { /* which members are set depends on the kind */
     enum app_events app_events;
     enum mail_choice mail_choice;
     struct mailed mailed;
+    enum token_access access; /* of a named token, whose name is `text` */
+    struct slice rooms;       /* of that token: see grant_read_rooms */
 };
 
 /* Returns false if the body is invalid. The rules never change. */

@@ -2,6 +2,7 @@
  * of walk_account, then those of each membership and each credential. Numbers are little-endian.
  *
  *   the items    ITEMS_TAG u8 | count u32 | the members of each; before all else, if there are any
+ *   the grants   GRANTS_TAG u8 | count u32 | the members of each; next, if there are any
  *   a property   PROPERTY_TAG u8 | kind u16 | its event's number u64 | its fields
  *   a field      a number u64, or a text after its length u16
  *   an addressee ADDRESSEE_TAG u8 | its event's number u64 | room 16 | address 254; before its link
@@ -14,8 +15,9 @@
 
 enum { MEMBERSHIP_SIZE = 41, CREDENTIAL_SIZE = 111 }; /* bytes */
 enum { ITEM_SIZE = 2 + 8 + sizeof(struct sender_id) + sizeof(struct digest) + ITEM_NAME_MAX };
-enum { PROPERTY_TAG = 0xff };  /* differs from each role, with which the other members begin */
-enum { ITEMS_TAG = 0xfe };     /* differs from those, too */
+enum { GRANT_SIZE = 8 + 1 + NAME_MAX_BYTES + 1 + GRANT_ROOMS_MAX * sizeof(struct room_id) };
+enum { PROPERTY_TAG = 0xff }; /* differs from each role, with which the other members begin */
+enum { ITEMS_TAG = 0xfe, GRANTS_TAG = 0xfd }; /* differ from those, too */
 enum { ADDRESSEE_TAG = 0xff }; /* differs from each kind, with which a credential begins */
 /* All but the first need data format 4. */
 enum {
@@ -81,7 +83,7 @@ static void walk_credential(struct codec *codec, struct credential *credential)
 {
     if (credential->addressee.number != 0 || is_at_tag(&codec->in, ADDRESSEE_TAG))
         walk_addressee(codec, &credential->addressee);
-    credential->kind = choice(codec, credential->kind, CREDENTIAL_RESET_LINK + 1);
+    credential->kind = choice(codec, credential->kind, CREDENTIAL_NAMED_TOKEN + 1);
     credential->number = number(codec, credential->number, 8);
     bytes(codec, credential->digest, sizeof credential->digest);
     bytes(codec, credential->cluster, sizeof credential->cluster);
@@ -251,35 +253,67 @@ static void walk_item(struct codec *codec, struct item *item)
     bytes(codec, item->name, ITEM_NAME_MAX);
 }
 
-static void write_items(struct codec *codec, const struct account *account)
+static void walk_grant(struct codec *codec, struct grant *grant)
 {
-    if (account->items_count == 0) return;
-    (void)number(codec, ITEMS_TAG, 1);
-    (void)number(codec, account->items_count, 4);
+    grant->token = number(codec, grant->token, 8);
+    grant->access = choice(codec, grant->access, ACCESS_LEVELS);
+    bytes(codec, grant->name, NAME_MAX_BYTES);
+    grant->rooms_count = choice(codec, (unsigned)grant->rooms_count, GRANT_ROOMS_MAX + 1);
+    bytes(codec, grant->rooms, sizeof grant->rooms);
+}
+
+static void begin_list(struct codec *codec, uint8_t tag, size_t count)
+{
+    if (count == 0) return;
+    (void)number(codec, tag, 1);
+    (void)number(codec, count, 4);
+}
+
+static void write_lists(struct codec *codec, const struct account *account)
+{
+    begin_list(codec, ITEMS_TAG, account->items_count);
     for (size_t i = 0; i < account->items_count; i++) {
         struct item item = account->items[i];
         walk_item(codec, &item);
     }
+    begin_list(codec, GRANTS_TAG, account->grants_count);
+    for (size_t i = 0; i < account->grants_count; i++) {
+        struct grant grant = account->grants[i];
+        walk_grant(codec, &grant);
+    }
 }
 
-/* Returns their bytes, because the account that has space for them is made later. */
-static struct slice skip_items(struct codec *codec)
+/* Returns its bytes, because the account that has space for the list is made later. */
+static struct slice skip_list(struct codec *codec, uint8_t tag, size_t size_of_one)
 {
     struct wire *in = &codec->in;
-    if (!is_at_tag(in, ITEMS_TAG)) return slice_of("");
+    if (!is_at_tag(in, tag)) return slice_of("");
     (void)number(codec, 0, 1);
-    size_t size = (size_t)number(codec, 0, 4) * ITEM_SIZE;
-    struct slice items = slice_first(in->rest, size);
-    in->failed |= size == 0 || items.len != size;
-    in->rest = slice_skip(in->rest, items.len);
-    return items;
+    size_t size = (size_t)number(codec, 0, 4) * size_of_one;
+    struct slice list = slice_first(in->rest, size);
+    in->failed |= size == 0 || list.len != size;
+    in->rest = slice_skip(in->rest, list.len);
+    return list;
+}
+
+/* A named token without its grant would have no limits. */
+static bool has_its_grants(const struct account *account)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < account->credentials_count; i++) {
+        const struct credential *token = &account->credentials[i];
+        if (token->kind != CREDENTIAL_NAMED_TOKEN) continue;
+        if (count == account->grants_count || account->grants[count++].token != token->number)
+            return false;
+    }
+    return count == account->grants_count;
 }
 
 void account_encode(struct buf *out, const struct account *account)
 {
     struct codec codec = {.out = out};
     struct account copy = *account;
-    write_items(&codec, account);
+    write_lists(&codec, account);
     write_properties(&codec, &copy);
     walk_account(&codec, &copy);
     for (size_t i = 0; i < account->memberships_count; i++) {
@@ -296,18 +330,26 @@ struct shared *account_decode(const struct sender_id *id, struct slice value)
 {
     struct codec codec = {.in = wire_of(value)};
     struct account head = {.id = *id};
-    struct codec items = {.in = wire_of(skip_items(&codec))};
+    struct codec items = {.in = wire_of(skip_list(&codec, ITEMS_TAG, ITEM_SIZE))};
+    struct codec grants = {.in = wire_of(skip_list(&codec, GRANTS_TAG, GRANT_SIZE))};
     head.items_count = items.in.rest.len / ITEM_SIZE;
+    head.grants_count = grants.in.rest.len / GRANT_SIZE;
     read_properties(&codec, &head);
     walk_account(&codec, &head);
     size_t size = head.memberships_count * MEMBERSHIP_SIZE;
     if (codec.in.failed || size > codec.in.rest.len) return NULL;
     size_t most = (codec.in.rest.len - size) / CREDENTIAL_SIZE;
-    struct shared *shared = account_new_with_items(most, head.memberships_count, head.items_count);
+    struct shared *shared = account_new(
+        (struct account_space){most, head.memberships_count, head.items_count, head.grants_count});
     struct account *account = (void *)shared->bytes;
     head.memberships = account->memberships;
     head.items = account->items;
+    head.grants = account->grants;
     *account = head;
+    for (size_t i = 0; i < head.grants_count; i++) {
+        account->grants[i] = (struct grant){.token = 0};
+        walk_grant(&grants, &account->grants[i]);
+    }
     for (size_t i = 0; i < head.items_count; i++) {
         account->items[i] = (struct item){.number = 0};
         walk_item(&items, &account->items[i]);
@@ -321,7 +363,8 @@ struct shared *account_decode(const struct sender_id *id, struct slice value)
         *credential = (struct credential){.number = 0};
         walk_credential(&codec, credential);
     }
-    if (!items.in.failed && !codec.in.failed && codec.in.rest.len == 0) return shared;
+    bool has_failed = items.in.failed || grants.in.failed || codec.in.failed;
+    if (!has_failed && codec.in.rest.len == 0 && has_its_grants(account)) return shared;
     shared_unref(shared);
     return NULL;
 }

@@ -202,11 +202,19 @@ static enum chat_rejection judge_addressee(const struct judging *judging)
 {
     const struct credential *link = account_credential(judging->account, judging->body.number);
     const struct account *sender = accounts_find(judging->accounts, &judging->command->sender_id);
-    if (link == NULL || link->kind < CREDENTIAL_INVITATION) return CHAT_NO_CREDENTIAL;
+    if (link == NULL || !is_link_kind(link->kind)) return CHAT_NO_CREDENTIAL;
     if (link->kind == CREDENTIAL_INVITATION &&
         judging->body.credential.addressee.address[0] != '\0')
         return unless(judging->is_own, CHAT_FORBIDDEN);
     return unless(sender != NULL && sender->role == ROLE_OPERATOR, CHAT_FORBIDDEN);
+}
+
+/* It names its session, so that a thief's command cannot overtake the end of that session. */
+static enum chat_rejection judge_named_token(const struct judging *judging)
+{
+    if (!judging->is_own) return CHAT_FORBIDDEN;
+    if (find_live(judging, judging->account, CREDENTIAL_SESSION) == NULL) return CHAT_NO_CREDENTIAL;
+    return unless(judging->account->grants_count < NAMED_TOKENS_MAX, CHAT_TOKENS_FULL);
 }
 
 /* For a kind whose row says all about who may send it. Unless that is BY_TEAM, the sender is
@@ -257,7 +265,9 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_PICTURE_SET:
     case EVENT_RESET_LINK_MADE:
     case EVENT_NOTIFICATIONS_SET:
+    case EVENT_TOKENS_ENDED:
     case EVENT_TOKEN_SET: return judge_author(judging);
+    case EVENT_NAMED_TOKEN_MADE: return judge_named_token(judging);
     case EVENT_PUSH_SUBSCRIBED:
         return judging->is_own ? unless(session != NULL, CHAT_NO_CREDENTIAL) : CHAT_FORBIDDEN;
     /* Only the leader looks for the subscription (chat.c). Older nodes look again and agree: the
@@ -321,8 +331,9 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_INVITATION_MADE) return judge_invitation(judging);
     if (kind == EVENT_INVITATION_ADDRESSED) return judge_addressee(judging);
     if (kind == EVENT_PUSH_KEY_MADE) return judge_push_key(judging);
-    if (kind == EVENT_CREDENTIAL_ENDED)
-        return unless(account_credential(account, judging->body.number) != NULL,
+    if (kind == EVENT_CREDENTIAL_ENDED) /* in later formats only the leader looks for it: chat.c */
+        return unless(judging->command->format >= FORMAT_NAMED_TOKENS ||
+                          account_credential(account, judging->body.number) != NULL,
                       CHAT_NO_CREDENTIAL);
     if (account->role == ROLE_OPERATOR || account->is_erased) return CHAT_NO_ACCOUNT;
     return judge_person(judging);

@@ -331,18 +331,28 @@ const struct room_card *catalog_find_typed(const struct catalog *catalog,
                                            const struct account *reader, struct slice typed,
                                            bool *is_ambiguous)
 {
+    return catalog_find_granted(catalog, reader, NULL, typed, is_ambiguous);
+}
+
+const struct room_card *catalog_find_granted(const struct catalog *catalog,
+                                             const struct account *reader,
+                                             const struct grant *grant, struct slice typed,
+                                             bool *is_ambiguous)
+{
     const struct room_card *found = NULL;
     LOCAL_BUF(wanted, ROOM_FOLDED_MAX);
     LOCAL_BUF(title, ROOM_FOLDED_MAX);
     slice_take(&typed, "#");
     if (room_name_add(&wanted, typed))
         found = catalog_find_for(catalog, reader, buf_slice(&wanted));
+    if (found != NULL && !grant_opens(grant, &found->id)) found = NULL;
     size_t count = found != NULL;
     buf_reset(&wanted);
     room_name_fold(&wanted, typed);
     for (size_t i = 0; reader != NULL && i < reader->memberships_count; i++) {
         const struct room_card *card = catalog_find_id(catalog, &reader->memberships[i].room);
         if (card == NULL || card->name.len == 0 || !room_is_private(card->key)) continue;
+        if (!grant_opens(grant, &card->id)) continue;
         buf_reset(&title);
         room_name_fold(&title, card->name);
         if (slice_equal(buf_slice(&title), buf_slice(&wanted)) && count++ == 0) found = card;

@@ -66,6 +66,11 @@ const struct room_card *catalog_next_for(const struct catalog *catalog,
 const struct room_card *catalog_find_typed(const struct catalog *catalog,
                                            const struct account *reader, struct slice typed,
                                            bool *is_ambiguous);
+/* The same among the rooms that the grant opens. */
+const struct room_card *catalog_find_granted(const struct catalog *catalog,
+                                             const struct account *reader,
+                                             const struct grant *grant, struct slice typed,
+                                             bool *is_ambiguous);
 
 struct accounts;
 /* Is the person in this room, but hidden from the reader? That happens only in a parted

@@ -68,7 +68,9 @@ static bool is_live(const struct directory *directory, const struct account *acc
 {
     if (!account->is_active || is_over(directory, credential->made_ms, credential->ends_ms))
         return false;
-    return credential->kind == CREDENTIAL_TOKEN ||
+    bool survives_restore = is_token_kind(credential->kind) &&
+                            !grant_is_limited(account_grant(account, credential->number));
+    return survives_restore ||
            memcmp(credential->cluster, directory->cluster, sizeof credential->cluster) == 0;
 }
 
@@ -98,8 +100,7 @@ static bool may_be_refused(const struct account *account, const struct credentia
 {
     if (link->sees_refusals) return account->refusal_number != 0;
     return account->has_identity && (account->is_admitted || account->is_covered) &&
-           account_first(account, CREDENTIAL_SESSION) == NULL &&
-           account_first(account, CREDENTIAL_TOKEN) == NULL &&
+           account_first(account, CREDENTIAL_SESSION) == NULL && !account_has_token(account) &&
            account_first(account, CREDENTIAL_INVITATION) == NULL;
 }
 
@@ -121,8 +122,8 @@ enum standing directory_standing(const struct directory *directory, const struct
                                  const struct credential *credential)
 {
     if (!is_live(directory, account, credential)) return STANDING_ENDED;
-    if (credential->kind > CREDENTIAL_SESSION) return link_standing(directory, account, credential);
-    bool has_lapsed = credential->kind == CREDENTIAL_TOKEN
+    if (is_link_kind(credential->kind)) return link_standing(directory, account, credential);
+    bool has_lapsed = is_token_kind(credential->kind)
                           ? is_unconfirmed(directory, account, EXTERNAL_TOKEN_MS)
                           : is_over(directory, credential->made_ms,
                                     credential_until_ms(directory->accounts, credential));

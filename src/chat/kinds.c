@@ -234,6 +234,12 @@ static bool is_seed(struct slice text)
     return slice_to_bytes(text, seed, sizeof seed);
 }
 
+static bool is_room_list(struct slice text)
+{
+    struct grant grant;
+    return grant_read_rooms(&grant, text);
+}
+
 static bool is_one_picture(struct slice list, struct file_info *file)
 {
     return file_list_next(&list, file) && list.len == 0 && file_is_picture(file) &&
@@ -384,6 +390,12 @@ static const char *const scope_names[SCOPES] = {"", "write", "read"};
 static const struct body token_body = {
     FIELDS({HEX(credential.digest)}, {CHOICE(credential.scope, scope_names, SCOPE_READ)}),
     .makes = CREDENTIAL_TOKEN};
+/* `number` is that of the session that makes it. */
+static const struct body named_token_body = {
+    FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)}, {EVENT(number)},
+           {TIME(credential.ends_ms)}, {CHOICE(access, access_names, ACCESS_FULL)},
+           {TEXT(rooms, is_room_list), .may_be_empty = true}, {LINE(text, NAME_MAX_BYTES)}),
+    .makes = CREDENTIAL_NAMED_TOKEN};
 static const struct body session_body = {
     FIELDS({HEX(credential.digest)}, {HEX(credential.cluster)},
            {CHOICE(credential.way, way_names, WAY_PROXY)}, {EVENT(number)},
@@ -460,7 +472,7 @@ static const struct body addressee_body = {
     static_assert((audit) == LOGS_NEVER || sizeof(words) > 1, type " needs words for the log"); \
     static_assert((format) < FORMAT_PROPERTIES || (subject) != SUBJECT_ACCOUNT ||               \
                       (name) == EVENT_GUEST_CREATED || (name) == EVENT_GUEST_ROLE_SET ||        \
-                      (name) == EVENT_GUEST_BOT_CREATED ||                                      \
+                      (name) == EVENT_GUEST_BOT_CREATED || (name) == EVENT_TOKENS_ENDED ||      \
                       ((flags) & (KIND_ERASABLE | KIND_OF_TEAM)) != 0,                          \
                   type " needs KIND_ERASABLE, or it would outlive its account");
 /* NOLINTNEXTLINE(misc-redundant-expression): the rows have the constants that are compared */

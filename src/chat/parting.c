@@ -61,18 +61,6 @@ struct review {
     struct id_list copied; /* accounts that no other thread has yet, so they can be changed */
 };
 
-static struct shared *copy_of(const struct account *account)
-{
-    struct shared *bytes = account_new(account->credentials_count, account->memberships_count);
-    struct account *copy = (void *)bytes->bytes;
-    struct membership *memberships = copy->memberships;
-    memcpy(copy, account, sizeof *copy + account->credentials_count * sizeof *copy->credentials);
-    memcpy(memberships, account->memberships, account->memberships_count * sizeof *memberships);
-    copy->memberships = memberships;
-    copy->items = NULL; /* only the operator has some */
-    return bytes;
-}
-
 static void mark(struct review *review, const struct sender_id *id, const struct room_id *room,
                  bool is_parted)
 {
@@ -81,7 +69,7 @@ static void mark(struct review *review, const struct sender_id *id, const struct
     if (parting_closes(account, room) == is_parted) return;
     ptrdiff_t place = account_membership(account, room) - account->memberships;
     if (!id_list_has(&review->copied, id)) {
-        accounts_put(accounts, copy_of(account));
+        accounts_put(accounts, account_copy(account, (struct account_space){0}));
         id_list_put(&review->copied, id);
     }
     accounts_find(*accounts, id)->memberships[place].is_parted = is_parted;

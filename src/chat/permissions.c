@@ -60,10 +60,24 @@ bool reader_sees_room(const struct account *reader, struct slice room)
     return reader_sees_id(reader, &id, room_is_private(room));
 }
 
+const struct grant *principal_grant(const struct accounts *accounts,
+                                    const struct principal *principal)
+{
+    static const struct grant revoked = {.access = ACCESS_READ, .rooms_count = 1};
+    if (principal == NULL || principal->limited_token == 0) return NULL;
+    const struct grant *grant =
+        account_grant(accounts_find(accounts, &principal->id), principal->limited_token);
+    return grant == NULL ? &revoked : grant;
+}
+
 bool may_read_room(const struct accounts *accounts, const struct principal *principal,
                    struct slice room)
 {
-    return reader_sees_room(principal_reader(accounts, principal), room);
+    const struct grant *grant = principal_grant(accounts, principal);
+    if (!reader_sees_room(principal_reader(accounts, principal), room)) return false;
+    if (grant == NULL) return true;
+    struct room_id id = room_id_of(room);
+    return grant_opens(grant, &id);
 }
 
 bool has_lost_a_room(const struct accounts *before, const struct accounts *after,

@@ -25,6 +25,7 @@ struct principal { /* who reads or writes; all zero is the public */
     char name[NAME_MAX_BYTES];
     char login[LOGIN_MAX + 1]; /* only PRINCIPAL_ACCOUNT */
     bool is_admin, is_guest;   /* of its account; the read checks ask the table instead */
+    uint64_t limited_token;    /* the number of the one that it came with (grant.h), or 0 */
 };
 
 struct restrictions { /* the settings chat.create_rooms and chat.mention_all; 0 = all members may */
@@ -55,7 +56,11 @@ const struct account *principal_reader(const struct accounts *accounts,
 bool reader_sees_id(const struct account *reader, const struct room_id *room, bool is_private);
 /* The same by the room's key, which is empty for events and pages without a room. */
 bool reader_sees_room(const struct account *reader, struct slice room);
-/* The same for a principal. A loop calls principal_reader once instead. */
+/* The limits of the principal's token, or NULL. A revoked token opens no room. */
+const struct grant *principal_grant(const struct accounts *accounts,
+                                    const struct principal *principal);
+/* Does the principal's reader see the room, and does its grant open it? A loop calls
+ * principal_reader and principal_grant once instead. */
 bool may_read_room(const struct accounts *accounts, const struct principal *principal,
                    struct slice room);
 /* May the first table show the principal a room that the later one hides? */

@@ -142,7 +142,8 @@
     X(CHAT_NO_EMOJI, 404, "no_emoji", N_("The team has no emoji with that name."))                 \
     X(CHAT_EMOJI_NOT_YOURS, 403, "forbidden",                                                      \
       N_("Only the person who added an emoji, or an administrator, can remove it."))               \
-    X(CHAT_NOT_STREAMING, 409, "not_streaming", "This message is finished, or was not streamed.")
+    X(CHAT_NOT_STREAMING, 409, "not_streaming", "This message is finished, or was not streamed.")  \
+    X(CHAT_TOKENS_FULL, 409, "too_many_tokens", N_("You have 20 named tokens. Revoke one first."))
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

@@ -297,19 +297,33 @@ static void take_surnames(struct search *search, const struct accounts *accounts
     }
 }
 
-int search_set_reader(struct search *search, const struct sender_id *reader,
+static void set_granted(struct search *search, const struct catalog *catalog,
+                        const struct grant *grant)
+{
+    search->has_granted = grant_lists_rooms(grant);
+    for (size_t i = 0; search->has_granted && i < grant->rooms_count; i++) {
+        const struct room_card *card = catalog_find_id(catalog, &grant->rooms[i]);
+        if (card != NULL) search->granted[search->granted_count++] = card->key;
+    }
+}
+
+int search_set_reader(struct search *search, const struct principal *principal,
                       const struct accounts *accounts, const struct catalog *catalog,
                       struct errmsg *errmsg)
 {
+    const struct sender_id *reader = &principal->id;
+    const struct grant *grant = principal_grant(accounts, principal);
     size_t sign = names_sign(search->room);
     const struct room_card *card = NULL;
     if (sign == 0) {
-        card = catalog_find_typed(catalog, accounts_find(accounts, reader), search->room, NULL);
+        card = catalog_find_granted(catalog, accounts_find(accounts, reader), grant, search->room,
+                                    NULL);
     } else if (!find_direct(&card, catalog, accounts, reader, slice_skip(search->room, sign))) {
         return errmsg_fail(errmsg, ERR_FORMAT,
                            N_("After in:@, write a login, or a name that exactly one person has."));
     }
-    if (card != NULL) search->room = card->key;
+    if (card != NULL && grant_opens(grant, &card->id)) search->room = card->key;
+    set_granted(search, catalog, grant);
     if (search->from.text.len > 0 && !search->is_from_me)
         take_surnames(search, accounts, accounts_find(accounts, reader));
     search->accounts = accounts;

@@ -24,6 +24,7 @@
 #include "base/zone.h"
 #include "chat/accounts.h"
 #include "chat/catalog.h"
+#include "chat/permissions.h"
 
 enum { SEARCH_WORDS_MAX = 8, SEARCH_BYTES_MAX = 512 };
 enum { SEARCH_FOLD_FACTOR = 18 }; /* text_fold may turn one code point into 18 */
@@ -49,6 +50,10 @@ struct search {
     int64_t since_ms, until_ms; /* since_ms <= time < until_ms, on the wall clock of `zone` */
     struct zone zone; /* of the reader. search_parse sets UTC, and the caller may change it */
     const struct accounts *accounts; /* for `from` and the read check */
+    /* The keys of the rooms that a limited token opens, so that a scan need not compute ids. */
+    bool has_granted;
+    size_t granted_count;
+    struct slice granted[GRANT_ROOMS_MAX];
     char bytes[4 * SEARCH_BYTES_MAX];
     size_t used;
 };
@@ -58,9 +63,17 @@ int search_parse(struct search *search, struct slice text, struct errmsg *errmsg
 
 /* Sets who searches, and finds the room and the sender that they mean. The tables must outlive the
  * search. Fails like search_parse if in:@ names nobody. */
-int search_set_reader(struct search *search, const struct sender_id *reader,
+int search_set_reader(struct search *search, const struct principal *principal,
                       const struct accounts *accounts, const struct catalog *catalog,
                       struct errmsg *errmsg);
+
+/* Does the searcher's token, if it is limited, open the room with this key? */
+static inline bool search_is_granted(const struct search *search, struct slice room)
+{
+    for (size_t i = 0; i < search->granted_count; i++)
+        if (slice_equal(search->granted[i], room)) return true;
+    return !search->has_granted;
+}
 
 /* Appends a text, folded as the word was that is compared with it. */
 void search_fold(struct buf *out, const struct search_word *word, struct slice text);

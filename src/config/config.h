@@ -144,6 +144,7 @@ struct config {
     struct {
         bool required;                 /* the node serves no open chat */
         bool plain_http;               /* passwords may come over an unencrypted network */
+        bool assistants;               /* /api/mcp is open */
         char oidc_issuer[URL_MAX + 1]; /* empty: there is no OpenID provider */
         char oidc_former_issuer[URL_MAX + 1];
         char oidc_client_id[URL_MAX + 1];

@@ -73,7 +73,7 @@ bool people_claim(struct import *import, struct person *person, struct slice log
     if (!login_is_valid(login) ||
         accounts_judge_name(import->logins, &id, EVENT_LOGIN_SET, login) != CHAT_ACCEPTED)
         return false;
-    struct shared *bytes = account_new(0, 0);
+    struct shared *bytes = account_new((struct account_space){0});
     struct account *account = (void *)bytes->bytes;
     account->id = id;
     text_copy(account->login, sizeof account->login, login);

@@ -13,7 +13,7 @@
 #include "web/conn.h"
 #include "webhooks/delivery.h"
 
-enum { HTTP_COUNTS_MAX = 256, HTTP_ROUTES_MAX = 144 };
+enum { HTTP_COUNTS_MAX = 256, HTTP_ROUTES_MAX = 152 };
 
 struct http_count {
     uint8_t route, method; /* api/routes.h, enum http_method */

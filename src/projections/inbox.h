@@ -35,6 +35,7 @@ struct inbox_reader {
     uint64_t (*position)(const struct inbox_reader *reader, const struct room_key *room);
     const void *owner;
     uint64_t read_after; /* INBOX_READ gives only the read items after this event; 0 = all */
+    size_t direct_max;   /* INBOX_DIRECT gives only the oldest ones of each room; 0 = all */
     /* ---- set by inbox_open ---- */
     const struct account *account; /* NULL in an open cluster */
     size_t targets_count;

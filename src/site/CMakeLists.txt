@@ -17,8 +17,8 @@ add_custom_command(
 livetea_layer(site
     SOURCES
         admin.c app_manifest.c cookies.c emoji.c forgot.c form_page.c forms.c help.c invite_box.c
-        oidc.c room_settings.c rooms.c security.c settings.c sign_in.c site.c unsubscribe.c upgrade.c
-        ${HELP_FILES}
+        oidc.c room_settings.c rooms.c security.c settings.c sign_in.c site.c token_box.c unsubscribe.c
+        upgrade.c ${HELP_FILES}
     BELOW api auth node pages live web store chat base
     USES PkgConfig::QRENCODE)
 livetea_template(livetea_site

@@ -259,8 +259,8 @@ static bool gives_access(const struct form_page *page, const struct task *task)
                !account_has_password(accounts_find(page->ctx->accounts, &task->account));
     if (action == &action_set_role || action == &action_invite)
         return slice_is(task_field(task, "role"), "admin");
-    return action == &action_make_token || action == &action_add_bot ||
-           action == &action_make_reset_link;
+    return action == &action_make_token || action == &action_make_named_token ||
+           action == &action_add_bot || action == &action_make_reset_link;
 }
 
 /* A proxy has no form for signing in again. */

@@ -125,7 +125,7 @@ static void show(struct form_page *page)
     if (view.enrols) view.button = trc(page->language, "second factor", "Turn on");
     view.at_code = page->task != NULL && form_page_blames(page, page->task->action, "code");
     if (view.at_code) view.password = task_field(page->task, "password");
-    view.offers_end_token = !view.is_on && account_first(account, CREDENTIAL_TOKEN) != NULL;
+    view.offers_end_token = !view.is_on && account_has_token(account);
     view.ends_token = page->task == NULL || params_flag(&page->task->params, "end_token");
     if (view.links) view.heading = tr(page->language, "Single sign-on");
     if (report != NULL && report->cluster.format < event_kinds[EVENT_FACTOR_SET].format) {

@@ -2,7 +2,7 @@
 #include "api/accounts/lists.h"
 #include "base/clock.h"
 #include "pages/picture.h"
-#include "site/form_page.h"
+#include "site/token_box.h"
 
 struct settings_session {
     uint64_t number;
@@ -26,6 +26,7 @@ struct settings_address {
 struct settings_page {
     struct form_view f;
     struct settings_address address;
+    struct token_box tokens;
     struct slice login, name, password, new_password;
     struct html token_when;
     struct slice quiet_from, quiet_until, time_zone;
@@ -37,11 +38,11 @@ struct settings_page {
     uint64_t status_s; /* until it expires, or 0 */
     struct html picture;
     struct html guessed_when; /* empty unless somebody has guessed codes lately */
-    const char *token_note;
+    const char *token_note, *named_token_note;
     struct settings_session *sessions;
     struct html *resets;
     size_t sessions_count, resets_count;
-    bool has_password, has_factor, has_picture, may_link, by_proxy;
+    bool has_password, has_token, has_factor, has_picture, may_link, by_proxy;
     bool has_push, shows_text, hides_text;
     bool offers_mail, wants_mail, stops_mail;
 };
@@ -239,6 +240,7 @@ static void show(struct form_page *page)
     struct settings_page view = {.f = page->view,
                                  .login = slice_from(account->login),
                                  .name = account_name(account),
+                                 .has_token = account_has_token(account),
                                  .has_factor = account->has_factor,
                                  .has_password = account_has_password(account)};
     view.may_link = view.has_password && view.f.provider.len > 0;
@@ -254,6 +256,7 @@ static void show(struct form_page *page)
     if (token != NULL) view.token_when.text = form_page_when(page, token->made_ms);
     if (!view.has_password) /* Translators: "it" is a token for scripts. */
         view.token_note = tr(page->language, "It works for 7 days after each time you sign in.");
+    view.named_token_note = view.token_note;
     if (!view.has_password && account->role == ROLE_ADMIN &&
         accounts_operator(page->ctx->accounts)->rule == RULE_PROVIDER)
         view.token_note =
@@ -266,6 +269,7 @@ static void show(struct form_page *page)
     fill_languages(&view, account);
     fill_address(page, &view, account);
     fill_typed(page, &view);
+    view.tokens = token_box_fill(page);
     form_page_render(page, &settings_template, &view);
     form_page_respond_settings(page);
 }
@@ -302,6 +306,8 @@ void handle_settings(struct request_context *ctx, const struct http_request *req
         {"end-session", &action_end_session, N_("That session has ended.")},
         {"token", &action_make_token, NULL},
         {"end-token", &action_end_token, N_("Your token is revoked.")},
+        {"named-token", &action_make_named_token, NULL},
+        {"end-named-token", &action_end_named_token, N_("Your token is revoked.")},
         {"notifications", &action_set_notifications, N_("Your notification settings are saved.")},
         {0},
     };
@@ -309,5 +315,12 @@ void handle_settings(struct request_context *ctx, const struct http_request *req
     if (page == NULL) return;
     page->on_success = on_success;
     page->back = slice_of("/-/settings?done=password");
-    form_page_serve(page, forms);
+    if (context_is_read(ctx)) {
+        show(page);
+        return;
+    }
+    struct task *task = form_page_read(page);
+    if (task == NULL) return;
+    token_box_read(page, task);
+    form_page_post(page, task, forms);
 }

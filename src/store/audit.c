@@ -36,6 +36,7 @@ int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uin
                                   .way = body.credential.way};
     memcpy(entry->client, body.credential.client, sizeof entry->client);
     if (is_item_kind(kind)) text_copy(entry->item, sizeof entry->item, body.text);
+    if (kind == EVENT_NAMED_TOKEN_MADE) text_copy(entry->token, sizeof entry->token, body.text);
     if (event.room.len > 0) memcpy(entry->room, event.room.at, event.room.len);
     if (kind == EVENT_PURGE_BEGAN || kind == EVENT_MEMBERS_ADDED)
         (void)slice_to_bytes(event.body, &entry->account, sizeof entry->account);

@@ -93,6 +93,11 @@ static void try_with_files(struct scan *scan, uint64_t number)
         report(scan, &message, bytes);
 }
 
+static bool may_search(const struct scan *scan, struct slice room)
+{
+    return search_is_granted(scan->finding->search, room) && reader_sees_room(scan->searcher, room);
+}
+
 static bool on_row(void *owner, uint64_t number, struct slice bytes)
 {
     struct scan *scan = owner;
@@ -101,7 +106,7 @@ static bool on_row(void *owner, uint64_t number, struct slice bytes)
     scan->unchecked += bytes.len;
     /* A message of those dates may have been edited at any later time. */
     bool is_in_time = number < scan->end || event_peek_has_subject(bytes);
-    if (is_in_time && reader_sees_room(scan->searcher, event_peek_room(bytes))) {
+    if (is_in_time && may_search(scan, event_peek_room(bytes))) {
         if (event_peek_files(bytes).len == 0)
             try_text(scan, bytes);
         else

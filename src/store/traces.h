@@ -1,4 +1,4 @@
-/* The traces of erased people: their push addresses, and the times of their reminders.
+/* The traces of erased people: their push addresses, named tokens and times of reminders.
  *
  * An account does not list these events, and finding them means reading the whole history. So they
  * go like the messages of a cut: readers hide their bodies at once, and the next wipe erases them.

@@ -17,7 +17,7 @@ static struct accounts *make_accounts(void)
     static const char *const names[] = {"", "Ana", "Dr. Ana", "李雷", "*@a`"};
     struct accounts *accounts = NULL;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        struct shared *bytes = account_new(0, 1);
+        struct shared *bytes = account_new((struct account_space){.memberships = 1});
         struct account *account = (void *)bytes->bytes;
         account->id = (struct sender_id){{(uint8_t)i}};
         account->role = i == 0 ? ROLE_OPERATOR : ROLE_MEMBER;

@@ -281,7 +281,7 @@ static void the_stored_form_has_every_member(void **state)
         TEXTS = LOGIN_MAX + NAME_MAX_BYTES + PASSWORD_HASH_MAX + ZONE_NAME_MAX - 1,
         HEAD = 6 + 7 * 8 + TEXTS + 8 + 16 + 6 + PUSH_PRIVATE_SIZE + 24 + PERSON_STATUS_MAX + 4 + 41
     };
-    struct shared *bytes = account_new(1, 1);
+    struct shared *bytes = account_new((struct account_space){.credentials = 1, .memberships = 1});
     struct account *account = (void *)bytes->bytes;
     struct credential *credential = account->credentials;
     struct buf value;
@@ -334,11 +334,12 @@ static void the_stored_form_has_every_member(void **state)
             assert_int_equal(copy->memberships->flags, membership->flags);
             copy->memberships = membership;
             copy->items = NULL;
+            copy->grants = NULL;
             assert_memory_equal(copy, account, sizeof *account + sizeof *credential);
         }
         shared_unref(read);
     }
-    value.at[HEAD] = CREDENTIAL_RESET_LINK + 1;
+    value.at[HEAD] = CREDENTIAL_NAMED_TOKEN + 1;
     assert_null(account_decode(&account->id, buf_slice(&value)));
     buf_close(&value);
     shared_unref(bytes);

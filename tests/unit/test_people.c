@@ -25,7 +25,7 @@ static struct sender_id numbered(size_t number)
 /* Adds a member of the room "tea". */
 static void put(struct accounts **accounts, size_t number, const char *login, const char *name)
 {
-    struct shared *bytes = account_new(0, 1);
+    struct shared *bytes = account_new((struct account_space){.memberships = 1});
     struct account *account = (void *)bytes->bytes;
     account->id = numbered(number);
     account->role = number == 0 ? ROLE_OPERATOR : ROLE_MEMBER;

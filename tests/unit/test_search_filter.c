@@ -179,8 +179,8 @@ static size_t compare(struct fixture *fixture, struct search_filter *filter, siz
                                   .before = draw(4) == 0 ? draw(fixture->count) : 0,
                                   .limit = 1 + draw(FOUND_MAX)};
         if (search_parse(&search, slice_from(words), NULL) != 0) continue;
-        search_set_reader(&search, &finding.principal->id, fixture->chat.accounts,
-                          fixture->chat.catalog, NULL);
+        search_set_reader(&search, finding.principal, fixture->chat.accounts, fixture->chat.catalog,
+                          NULL);
         struct found plain = find(reader, finding);
         finding.filter = filter;
         struct found filtered = find(reader, finding);

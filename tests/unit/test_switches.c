@@ -167,7 +167,7 @@ static void too_many_members_are_refused_and_a_repeat_is_free(void **state)
     LOCAL_BUF(text, CHAT_TEXT_MAX);
     add_group(fixture, "ops", LISA);
     for (size_t i = 2; i < GROUPED_MAX; i++) {
-        struct shared *bytes = account_new(0, 1);
+        struct shared *bytes = account_new((struct account_space){.memberships = 1});
         struct account *account = (void *)bytes->bytes;
         little_store((char *)account->id.bytes + 8, i, 8);
         account->role = ROLE_MEMBER;

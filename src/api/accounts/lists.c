@@ -297,6 +297,7 @@ static const char *find_sentence(const struct audit_entry *entry, bool is_bot)
     if (kind == EVENT_ROOM_RETENTION_SET && entry->retention_s == RETENTION_DEFAULT)
         return AUDIT_("%1$s set %2$s to keep messages as long as the chat");
     if (is_leaving(entry)) return AUDIT_("%1$s left %2$s");
+    if (entry->token[0] != '\0') return AUDIT_("%1$s made a token with the name: %2$s");
     if (entry->settings[0] != '\0') return AUDIT_("%1$s changed the shared settings: %2$s");
     return entry->client[0] != '\0' ? ways[entry->way] : event_kinds[kind].audit_words;
 }
@@ -317,6 +318,7 @@ static void add_detail(struct buf *out, const struct audit_entry *entry, uint8_t
     list_add_client(out, entry->client, language);
     buf_add(out, slice_from(entry->settings));
     buf_add(out, slice_from(entry->item));
+    buf_add(out, slice_from(entry->token));
     if (entry->kind == EVENT_SIGN_IN_RULE_SET) buf_add(out, slice_from(rule_names[entry->rule]));
     if (entry->kind == EVENT_ROOM_RETENTION_SET || entry->kind == EVENT_RETENTION_SET)
         retention_add_words(out, entry->retention_s, language);

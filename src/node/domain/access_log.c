@@ -10,7 +10,8 @@
 enum undone_when {
     UNDONE_NEVER,
     UNDONE_ALWAYS,
-    UNDONE_IF_HAD_TOKEN,
+    UNDONE_IF_HAD_TOKEN, /* the one without a name */
+    UNDONE_IF_HAD_ANY_TOKEN,
     UNDONE_IF_HAD_PROOF, /* a password or an identity */
     UNDONE_IF_HAD_PICTURE,
     UNDONE_IF_HAD_ADDRESS,
@@ -40,6 +41,7 @@ static const struct undone {
     [EVENT_PROVIDER_REFUSED] = {UNDONE_ALWAYS, NULL},
     [EVENT_CREDENTIAL_ENDED] = {UNDONE_IF_ENDS_TOKEN, NULL},
     [EVENT_TOKEN_SET] = {UNDONE_IF_HAD_TOKEN, NULL},
+    [EVENT_TOKENS_ENDED] = {UNDONE_IF_HAD_ANY_TOKEN, NULL},
     [EVENT_PASSWORD_SET] = {UNDONE_IF_HAD_PROOF, NULL},
     [EVENT_IDENTITY_LINKED] = {UNDONE_IF_HAD_PROOF, NULL},
     [EVENT_RESET_LINK_MADE] = {UNDONE_IF_HAD_PROOF, NULL},
@@ -67,7 +69,7 @@ static bool may_end_token(const struct event *event, const struct account *accou
     uint64_t number = 0;
     (void)slice_to_u64(event->body, &number);
     const struct credential *ended = account_credential(account, number);
-    return ended == NULL || ended->kind == CREDENTIAL_TOKEN;
+    return ended == NULL || is_token_kind(ended->kind);
 }
 
 static bool is_by_operator(const struct event *event)
@@ -85,6 +87,7 @@ static bool is_logged(const struct event *event, const struct accounts *before, 
     case UNDONE_NEVER: break;
     case UNDONE_ALWAYS: return true;
     case UNDONE_IF_HAD_TOKEN: return account_first(account, CREDENTIAL_TOKEN) != NULL;
+    case UNDONE_IF_HAD_ANY_TOKEN: return account_has_token(account);
     case UNDONE_IF_HAD_PROOF: return account != NULL && account->proof_number != 0;
     case UNDONE_IF_HAD_PICTURE: return account != NULL && account->picture_number != 0;
     case UNDONE_IF_HAD_ADDRESS: return account != NULL && account->address[0] != '\0';

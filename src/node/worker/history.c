@@ -404,7 +404,8 @@ static void on_store_read(void *owner)
      * written, the result ends before those, or waits for them if it would be empty. */
     if (reading->is_upwards && !reading->is_over && !is_selection(reading)) {
         if (reading->after < reading->stored) reading->after = reading->stored;
-        if (!read_cache(reading) && request->result.count == 0) {
+        reading->request.result.is_short = !read_cache(reading);
+        if (request->result.is_short && request->result.count == 0) {
             need_store(reading, cached_after(reading));
             return;
         }
@@ -628,14 +629,14 @@ void history_search(struct web_thread *thread, const struct search_query *query,
                                           .on_found = keep_found,
                                           .owner = request};
     if (search_parse(&searching->search, query->words, &errmsg) != 0 ||
-        search_set_reader(&searching->search, &request->principal.id, searching->accounts,
+        search_set_reader(&searching->search, &request->principal, searching->accounts,
                           searching->catalog, &errmsg) != 0) {
         request->result.outcome = outcome_failed(400, "bad_parameter", "%s", errmsg.text);
         background_later(thread->background, 0, end_search, searching);
         return;
     }
     searching->search.zone = query->zone;
-    history_await_level(thread, begin_search, searching);
+    history_await(thread, thread->applied, HISTORY_STORE_MAX_MS, begin_search, searching);
 }
 
 /* ---- finding a file ---- */

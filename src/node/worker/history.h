@@ -30,6 +30,7 @@ struct history_result { /* valid until `done` returns */
     size_t bytes;            /* of a read: the size of these messages as they are stored */
     const struct room *room; /* of a read; NULL if the room could not be opened */
     bool reached_start;      /* of a read downwards: the room has no older messages */
+    bool is_short;           /* of a read upwards: it ends before messages that are being written */
     uint64_t next;           /* of a search: the `before` that continues it; 0 = it is complete */
 };
 

@@ -385,6 +385,10 @@ describe('a cluster answers as described', () => {
     await operator('DELETE /api/accounts/{login}/picture', 200);
     await kari('POST /api/me/token', 201);
     await kari('DELETE /api/me/token', 200);
+    const named = await kari('POST /api/me/tokens', 201, { body: { name: 'Claude', access: 'read', rooms: ['lobby'], expires_at: '2200-01-01T00:00:00Z' } });
+    await kari('GET /api/me/tokens', 200);
+    await kari('POST /api/mcp', 200, { body: { jsonrpc: '2.0', id: 1, method: 'tools/list' } });
+    await kari('DELETE /api/me/tokens/{id}', 200, { params: { id: named.id } });
     const { room } = await must(one, 'POST /api/rooms', session.token, { name: 'Left', private: true });
     await must(one, `DELETE /api/rooms/${room}/members/kari`, session.token);
     await operator('POST /api/accounts/{login}/successor', 200, { body: { room } });
