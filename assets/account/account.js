@@ -14,7 +14,10 @@ for (const id of ["configuration", "secret"]) {
   const copy = secret?.nextElementSibling;
   if (!secret || !(copy instanceof HTMLButtonElement)) continue;
   copy.hidden = false;
-  if (secret.autofocus) secret.select();
+  if (secret.autofocus) {
+    secret.select(); // which keeps autofocus from scrolling to it
+    secret.scrollIntoView({ block: "center" });
+  }
   copy.onclick = () => {
     secret.select();
     if (document.execCommand("copy")) copy.textContent = tr("Copied"); // also works over plain HTTP

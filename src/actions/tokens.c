@@ -124,10 +124,10 @@ static bool take_rooms(struct task *task, struct account_body *body)
     struct grant grant = {.rooms_count = 0};
     bool has_list = params_has(&task->params, "rooms");
     if (has_list && body->access == ACCESS_FULL)
-        return refuse_rooms(task, N_("A token with full access cannot be limited to rooms."));
+        return refuse_rooms(task, "A token with full access cannot be limited to rooms.");
     if (!find_rooms(task, &grant)) return false;
     if (grant.rooms_count == 0 && body->access == ACCESS_WRITE)
-        return refuse_rooms(task, N_("Choose the rooms in which this token may read and post."));
+        return refuse_rooms(task, "A token with write access needs 'rooms'.");
     if (grant.rooms_count == 0 && has_list)
         return refuse_rooms(task, "'rooms' is empty. To allow all rooms, leave it out.");
     LOCAL_BUF(ids, 2 * sizeof grant.rooms);

@@ -225,6 +225,19 @@ static void change_credential(struct credential *credential, const struct event 
         credential->uses_left--;
 }
 
+static void keep_grants(struct account *after, const struct account *before,
+                        const struct event *event)
+{
+    after->grants_count = 0;
+    for (size_t i = 0; i < before->grants_count; i++)
+        if (account_credential(after, before->grants[i].token) != NULL)
+            after->grants[after->grants_count++] = before->grants[i];
+    if (event->kind != EVENT_ROOM_DELETED) return;
+    struct room_id room = room_id_of(event->room);
+    for (size_t i = 0; i < after->grants_count; i++)
+        grant_drop_room(&after->grants[i], &room);
+}
+
 /* Copies the credentials that outlive the event. */
 static void keep_credentials(struct account *after, const struct account *before,
                              const struct event *event, const struct account_body *body)
@@ -249,10 +262,7 @@ static void keep_credentials(struct account *after, const struct account *before
         if (keeps_expired || credential.ends_ms > event->at_ms)
             after->credentials[after->credentials_count++] = credential;
     }
-    after->grants_count = 0;
-    for (size_t i = 0; i < before->grants_count; i++)
-        if (account_credential(after, before->grants[i].token) != NULL)
-            after->grants[after->grants_count++] = before->grants[i];
+    keep_grants(after, before, event);
 }
 
 /* Erases the addresses that the account's links no longer have. */

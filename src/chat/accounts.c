@@ -217,6 +217,14 @@ struct account_erasures accounts_apply(struct accounts **accounts, const struct 
     return erasures;
 }
 
+static bool has_room(const struct account *account, const struct room_id *room)
+{
+    for (size_t i = 0; i < account->grants_count; i++)
+        if (grant_lists_rooms(&account->grants[i]) && grant_opens(&account->grants[i], room))
+            return true;
+    return account_membership(account, room) != NULL;
+}
+
 bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
                             size_t *place, struct id_list *ids)
 {
@@ -230,8 +238,7 @@ bool accounts_next_subjects(const struct accounts *accounts, const struct event 
     struct room_id room = room_id_of(event->room);
     for (ids->count = 0; *place < accounts_count(accounts) && ids->count < ID_LIST_MAX; ++*place) {
         const struct account *account = accounts_at(accounts, *place);
-        if (is_for_all || account_membership(account, &room) != NULL)
-            id_list_put(ids, &account->id);
+        if (is_for_all || has_room(account, &room)) id_list_put(ids, &account->id);
     }
     return ids->count > 0;
 }

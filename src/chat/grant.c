@@ -10,6 +10,12 @@ bool grant_opens(const struct grant *grant, const struct room_id *room)
     return false;
 }
 
+void grant_drop_room(struct grant *grant, const struct room_id *room)
+{
+    for (size_t i = 0; i < grant->rooms_count; i++)
+        if (id_compare(&grant->rooms[i], room) == 0) grant->rooms[i] = (struct room_id){{0}};
+}
+
 bool grant_read_rooms(struct grant *grant, struct slice ids)
 {
     size_t count = ids.len / (2 * sizeof *grant->rooms);

@@ -19,8 +19,8 @@ struct grant {
     uint64_t token; /* the number of its credential */
     enum token_access access;
     char name[NAME_MAX_BYTES + 1];
-    size_t rooms_count; /* 0 = all rooms */
-    struct room_id rooms[GRANT_ROOMS_MAX];
+    size_t rooms_count;                    /* 0 = all rooms */
+    struct room_id rooms[GRANT_ROOMS_MAX]; /* zeros for one that was deleted */
 };
 
 /* These accept NULL, which has no limits. */
@@ -35,6 +35,9 @@ static inline bool grant_lists_rooms(const struct grant *grant)
 }
 
 bool grant_opens(const struct grant *grant, const struct room_id *room);
+
+/* A later room can get the name, and so the id, of a deleted one. */
+void grant_drop_room(struct grant *grant, const struct room_id *room);
 
 /* Reads the ids of rooms, in hex and without blanks. Returns false if they are invalid. */
 bool grant_read_rooms(struct grant *grant, struct slice ids);

@@ -265,7 +265,8 @@ static void give_direct(const struct looking *looking)
 {
     const struct projections *projections = looking->reader->projections;
     uint64_t seq = first_direct(looking), room = looking->room->room;
-    size_t count = 0;
+    uint64_t count = 0;
+    if (seq != 0 && seq <= looking->reader->direct_after) seq = looking->reader->direct_after + 1;
     while (seq != 0 && (seq = lines_next(projections, room, seq)) <= looking->room->seq) {
         if (is_direct_line(looking, seq)) {
             give(looking, (struct inbox_item){.seq = seq, .is_unread = true});

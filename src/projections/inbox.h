@@ -35,7 +35,8 @@ struct inbox_reader {
     uint64_t (*position)(const struct inbox_reader *reader, const struct room_key *room);
     const void *owner;
     uint64_t read_after; /* INBOX_READ gives only the read items after this event; 0 = all */
-    size_t direct_max;   /* INBOX_DIRECT gives only the oldest ones of each room; 0 = all */
+    /* For a page of one room: INBOX_DIRECT gives this many after that seq; 0 = all. */
+    uint64_t direct_max, direct_after;
     /* ---- set by inbox_open ---- */
     const struct account *account; /* NULL in an open cluster */
     size_t targets_count;

@@ -269,7 +269,7 @@ static void show(struct form_page *page)
     fill_languages(&view, account);
     fill_address(page, &view, account);
     fill_typed(page, &view);
-    view.tokens = token_box_fill(page);
+    view.tokens = token_box_fill(page, &view.f);
     form_page_render(page, &settings_template, &view);
     form_page_respond_settings(page);
 }
@@ -321,6 +321,6 @@ void handle_settings(struct request_context *ctx, const struct http_request *req
     }
     struct task *task = form_page_read(page);
     if (task == NULL) return;
-    token_box_read(page, task);
+    if (slice_is(task_field(task, "do"), "named-token")) token_box_read(page, task);
     form_page_post(page, task, forms);
 }

@@ -1,5 +1,7 @@
 #include "site/token_box.h"
 
+#include <stdlib.h>
+
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -7,16 +9,24 @@
 
 enum { CONVERSATIONS_MAX = 50 }; /* the form offers the most recent ones */
 
-/* A form repeats the field for each room, but struct params keeps only the first. */
+/* The form has a choice of its own for all rooms, so that no missing tick widens a token. It
+ * repeats the field "rooms", of which struct params keeps only the first. */
 void token_box_read(const struct form_page *page, struct task *task)
 {
+    struct slice choice = task_field(task, "choice");
+    bool needs_rooms = slice_is(choice, "read") || slice_is(choice, "write");
     LOCAL_BUF(rooms, HTTP_BODY_MAX);
     for (struct slice rest = page->request->body; rest.len > 0;) {
         struct slice field = slice_cut(&rest, '&');
         if (slice_take(&field, "rooms=") && text_unescape_url(&rooms, field, true))
             buf_add_char(&rooms, '\n');
     }
+    task_set_field(task, "access", slice_is(choice, "read-all") ? slice_of("read") : choice);
     if (rooms.len > 0) task_set_field(task, "rooms", buf_slice(&rooms));
+    if (task->outcome.status != 0 || needs_rooms == (rooms.len > 0)) return;
+    task_fail(task, 422, "invalid_rooms", "rooms",
+              needs_rooms ? N_("Tick at least one room.")
+                          : N_("That choice includes all rooms. Choose another, or tick no room."));
 }
 
 /* ---- the list ---- */
@@ -61,6 +71,8 @@ static void fill_rows(struct form_page *page, struct token_box *box, const struc
                                   .name = slice_from(grant->name),
                                   .rooms = titles_of(page, account, grant),
                                   .access = tr(page->language, labels[grant->access])};
+        buf_printf(&page->text, "token-%zu", i);
+        row->id = form_page_keep(page);
         if (token->ends_ms != AT_MS_MAX) row->expires.text = form_page_when(page, token->ends_ms);
     }
 }
@@ -79,11 +91,40 @@ static bool is_ticked(const struct form_page *page, struct slice key)
     return false;
 }
 
-static void add_choice(struct form_page *page, struct token_box *box, const struct room_card *card)
+static void add_room(struct form_page *page, struct token_box *box, const struct room_card *card)
 {
+    const struct request_context *ctx = page->ctx;
+    struct token_room *room = &box->rooms[box->rooms_count++];
     add_title(page, card);
-    box->rooms[box->rooms_count++] =
-        (struct form_choice){card->key, form_page_keep(page), is_ticked(page, card->key)};
+    *room = (struct token_room){.key = card->key,
+                                .title = form_page_keep(page),
+                                .is_direct = card_is_direct(card),
+                                .is_private = room_is_private(card->key) && !card_is_direct(card),
+                                .has_guests = accounts_count_guests(ctx->accounts, &card->id) > 0,
+                                .is_ticked = is_ticked(page, card->key)};
+    for (struct slice rest = card->state.people; rest.len > 0;
+         rest = slice_skip(rest, sizeof(struct sender_id))) {
+        const struct account *person = accounts_find(ctx->accounts, (const void *)rest.at);
+        if (person == NULL || sender_id_equal(&person->id, &ctx->caller.principal.id) ||
+            card_hides_person(card, ctx->accounts, &ctx->caller.principal.id, &person->id))
+            continue;
+        room->has_guests |= account_is_guest(person);
+        if (card->state.people.len == 2 * sizeof(struct sender_id) && account_is_person(person))
+            room->login = slice_from(person->login);
+    }
+}
+
+static int by_title(const void *left, const void *right)
+{
+    const struct token_room *one = left, *other = right;
+    if (one->is_direct != other->is_direct) return one->is_direct - other->is_direct;
+    LOCAL_BUF(a, HTTP_BODY_MAX);
+    LOCAL_BUF(b, HTTP_BODY_MAX);
+    room_name_fold(&a, one->title);
+    room_name_fold(&b, other->title);
+    buf_add_char(&a, '\0');
+    buf_add_char(&b, '\0');
+    return strcmp(a.at, b.at);
 }
 
 /* The person's rooms, and then their conversations. */
@@ -91,15 +132,15 @@ static void fill_rooms(struct form_page *page, struct token_box *box, const stru
 {
     const struct request_context *ctx = page->ctx;
     struct cards cards = directory_list_rooms(ctx->accounts, ctx->catalog, &ctx->caller.principal);
+    size_t conversations = 0;
     box->rooms = arena_take(&page->arena, (account->memberships_count + 1) * sizeof *box->rooms);
     for (size_t i = 0; i < cards.count; i++) {
         const struct room_card *card = cards.items[i];
-        if (!card_is_direct(card) && account_membership(account, &card->id) != NULL)
-            add_choice(page, box, card);
+        if (account_membership(account, &card->id) != NULL &&
+            (!card_is_direct(card) || conversations++ < CONVERSATIONS_MAX))
+            add_room(page, box, card);
     }
-    size_t end = box->rooms_count + CONVERSATIONS_MAX;
-    for (size_t i = 0; i < cards.count && box->rooms_count < end; i++)
-        if (card_is_direct(cards.items[i])) add_choice(page, box, cards.items[i]);
+    qsort(box->rooms, box->rooms_count, sizeof *box->rooms, by_title);
     mem_free((void *)cards.items);
 }
 
@@ -123,27 +164,45 @@ static void fill_days(struct form_page *page, struct token_box *box)
 static struct slice configuration_of(struct form_page *page, struct slice token)
 {
     struct buf *out = &page->text;
-    buf_add(out, slice_of("{\"mcpServers\": {\"livetea\": {\n  \"type\": \"http\",\n  \"url\": \""));
+    buf_add(out, slice_of("{\"mcpServers\": {\"livetea\": {\n"
+                          "  \"type\": \"http\",\n"
+                          "  \"url\": \""));
     json_add_escaped(out, slice_from(page->ctx->thread->config->http.public_url));
     buf_printf(out, "/api/mcp\",\n  \"headers\": {\"Authorization\": \"Bearer %.*s\"}\n}}}",
                (int)token.len, token.at);
     return form_page_keep(page);
 }
 
-struct token_box token_box_fill(struct form_page *page)
+/* The section is far down the page, so it shows its own results, and they take the focus. */
+static void take_result(struct form_page *page, struct token_box *box, struct form_view *view,
+                        const struct account *account)
+{
+    const struct task *task = page->task;
+    if (task == NULL ||
+        (task->action != &action_make_named_token && task->action != &action_end_named_token))
+        return;
+    box->error = view->error;
+    box->again = view->again;
+    box->notice = view->notice;
+    box->secret = view->secret;
+    view->error = view->again = view->notice = view->secret = slice_of("");
+    box->is_open = task->action == &action_make_named_token && task->outcome.status != 0;
+    if (grant_is_limited(account_grant(account, task->credential.number)))
+        box->configuration = configuration_of(page, box->secret);
+}
+
+struct token_box token_box_fill(struct form_page *page, struct form_view *view)
 {
     const struct request_context *ctx = page->ctx;
     const struct account *account = accounts_find(ctx->accounts, &ctx->caller.principal.id);
-    const struct task *task = page->task;
-    bool is_posted = task != NULL && task->action == &action_make_named_token;
+    struct slice choice = typed(page, "choice");
     struct token_box box = {.has_assistants = ctx->thread->config->accounts.assistants,
                             .name = typed(page, "name"),
-                            .is_open = is_posted && task->outcome.status != 0,
-                            .writes = slice_is(typed(page, "access"), "write")};
-    box.is_full = !box.has_assistants || slice_is(typed(page, "access"), "full");
-    box.reads = !box.writes && !box.is_full;
-    if (is_posted && grant_is_limited(account_grant(account, task->credential.number)))
-        box.configuration = configuration_of(page, buf_slice(&task->token));
+                            .reads = choice.len == 0 || slice_is(choice, "read"),
+                            .writes = slice_is(choice, "write"),
+                            .reads_all = slice_is(choice, "read-all"),
+                            .is_full = slice_is(choice, "full")};
+    take_result(page, &box, view, account);
     fill_rows(page, &box, account);
     fill_rooms(page, &box, account);
     fill_days(page, &box);

@@ -4,22 +4,33 @@
 
 struct token_row {
     uint64_t number;
+    struct slice id;          /* of the element with its name */
     struct slice name, rooms; /* the titles; empty for a token with full access */
     const char *access;
     struct html expires; /* empty if it never does */
 };
 
+struct token_room { /* a checkbox */
+    struct slice key, title;
+    struct slice login; /* of the other person in a conversation, because names can be equal */
+    bool is_direct, is_private, has_guests, is_ticked;
+};
+
 struct token_box { /* for token_box.heex */
     struct token_row *rows;
-    struct form_choice *rooms, *days;
+    struct token_room *rooms;
+    struct form_choice *days;
     size_t rows_count, rooms_count, days_count;
     bool has_assistants;
+    /* ---- the result of one of its forms, as in struct form_view ---- */
+    struct slice error, again, notice, secret;
     struct slice configuration; /* of a client, after a limited token was made */
     /* ---- of a form that was rejected ---- */
     struct slice name;
-    bool is_open, reads, writes, is_full;
+    bool is_open, reads, writes, reads_all, is_full;
 };
 
-/* Collects the ticked rooms of a posted form into the task's field "rooms". */
+/* Turns the posted form for a new token into the fields of its action, or fails the task. */
 void token_box_read(const struct form_page *page, struct task *task);
-struct token_box token_box_fill(struct form_page *page);
+/* Moves the result of its own forms out of `view`. */
+struct token_box token_box_fill(struct form_page *page, struct form_view *view);

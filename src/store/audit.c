@@ -16,6 +16,16 @@ static int read_names(struct audit_entry *entry, struct event_reader *reader, st
     return rv == ERR_NOT_FOUND ? 0 : rv;
 }
 
+static bool take_token_name(void *owner, const struct event *event, struct slice bytes)
+{
+    struct audit_entry *entry = owner;
+    struct account_body body;
+    (void)bytes;
+    if (account_body_read(&body, event->kind, event->body))
+        text_copy(entry->token, sizeof entry->token, body.text);
+    return false;
+}
+
 int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uint64_t number)
 {
     struct account_body body = {.role = ROLE_MEMBER};
@@ -36,13 +46,14 @@ int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uin
                                   .way = body.credential.way};
     memcpy(entry->client, body.credential.client, sizeof entry->client);
     if (is_item_kind(kind)) text_copy(entry->item, sizeof entry->item, body.text);
-    if (kind == EVENT_NAMED_TOKEN_MADE) text_copy(entry->token, sizeof entry->token, body.text);
     if (event.room.len > 0) memcpy(entry->room, event.room.at, event.room.len);
     if (kind == EVENT_PURGE_BEGAN || kind == EVENT_MEMBERS_ADDED)
         (void)slice_to_bytes(event.body, &entry->account, sizeof entry->account);
     if (kind == EVENT_RETENTION_SET || kind == EVENT_ROOM_RETENTION_SET)
         (void)retention_read(&entry->retention_s, event.body);
     if (kind == EVENT_SETTINGS_SHARED) return read_names(entry, reader, event);
+    if (kind == EVENT_NAMED_TOKEN_MADE) /* unlike event_reader_get, this hides erased people's */
+        return event_reader_from(reader, number, 1, take_token_name, entry);
     if (kind != EVENT_MESSAGE_REMOVED) return 0;
     rv = event_reader_get(reader, event.about, &message, NULL);
     if (rv == 0) entry->account = message.sender_id;

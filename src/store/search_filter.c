@@ -323,6 +323,14 @@ static void list_bits(struct filter_query *query, const struct search *search)
     }
 }
 
+static bool wants_public(const struct search *search)
+{
+    if (room_is_private(search->room)) return false;
+    for (size_t i = 0; i < search->granted_count; i++)
+        if (!room_is_private(search->granted[i])) return true;
+    return !search->has_granted;
+}
+
 static void list_rooms(struct filter_query *query, const struct search *search,
                        const struct principal *principal)
 {
@@ -330,11 +338,13 @@ static void list_rooms(struct filter_query *query, const struct search *search,
         principal == NULL ? NULL : accounts_find(search->accounts, &principal->id);
     uint64_t key = 0;
     struct room_id only = room_id_of(search->room);
-    if (!room_is_private(search->room)) buf_append(&query->keys, &key, sizeof key);
+    const struct grant *grant = principal_grant(search->accounts, principal);
+    if (wants_public(search)) buf_append(&query->keys, &key, sizeof key);
     query->reads_all_private = principal != NULL && principal->kind == PRINCIPAL_OPERATOR;
     for (size_t i = 0; account != NULL && i < account->memberships_count; i++) {
         const struct membership *membership = &account->memberships[i];
         if ((membership->flags & MEMBERSHIP_PRIVATE) == 0 ||
+            !grant_opens(grant, &membership->room) ||
             (search->room.len > 0 && id_compare(&membership->room, &only) != 0))
             continue;
         key = key_of(&membership->room);

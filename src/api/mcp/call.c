@@ -57,7 +57,8 @@ bool mcp_has_failed(struct mcp_call *call, const struct outcome *outcome)
     if (outcome->status == 429)
         buf_printf(&text, " Try again in %" PRIu32 " s.", outcome->wait_ms / 1000 + 1);
     if (outcome->status == OUTCOME_UNKNOWN)
-        buf_add(&text, slice_of(" Repeat the call only with the same 'id', or read the room first."));
+        buf_add(&text,
+                slice_of(" Repeat the call only with the same 'id', or read the room first."));
     respond(call, buf_slice(&text), true);
     return true;
 }
@@ -77,37 +78,28 @@ uint64_t mcp_number(const struct mcp_call *call, const char *name)
 const struct room_card *mcp_card(const struct mcp_call *call, struct slice key)
 {
     const struct request_context *ctx = call->ctx;
-    return may_read_room(ctx->accounts, &ctx->caller.principal, key) ? context_card(ctx, key) : NULL;
-}
-
-/* A model must not post in a public room if its person means a private one with that name. */
-static const struct room_card *find_room(const struct request_context *ctx, struct slice typed,
-                                         bool *is_ambiguous)
-{
-    const struct principal *principal = &ctx->caller.principal;
-    const struct grant *grant = principal_grant(ctx->accounts, principal);
-    if (!slice_take(&typed, "/") && !room_is_private(typed))
-        return catalog_find_granted(ctx->catalog, principal_reader(ctx->accounts, principal), grant,
-                                    typed, is_ambiguous);
-    const struct room_card *card = context_card(ctx, typed);
-    return card != NULL && grant_opens(grant, &card->id) ? card : NULL;
+    return may_read_room(ctx->accounts, &ctx->caller.principal, key) ? context_card(ctx, key)
+                                                                     : NULL;
 }
 
 /* Returns false if the call has ended. */
-static bool take_room(struct mcp_call *call, const struct http_request *request)
+static bool take_room(struct mcp_call *call, const struct tool *tool,
+                      const struct http_request *request)
 {
     struct request_context *ctx = call->ctx;
     bool is_ambiguous = false;
-    const struct room_card *card = find_room(ctx, mcp_text(call, "room"), &is_ambiguous);
+    const struct room_card *card =
+        mcp_find_room(call, mcp_text(call, "room"), tool->writes, &is_ambiguous);
     if (card != NULL && !is_ambiguous)
         ctx->room = web_thread_room(ctx->thread, &ctx->caller.principal, card->key);
     if (ctx->room != NULL) return true;
     if (is_ambiguous) {
-        mcp_refuse(call, "Several rooms have this name. For a private one, use its 'room' from "
-                          "list_rooms. For the public one, put a slash before the name.");
+        mcp_refuse(call,
+                   "Several rooms or conversations have this name. For a private one, use its "
+                   "'room' from list_rooms. For the public one, put a slash before the name.");
     } else if (ctx->has_waited) {
         mcp_refuse(call, "There is no such room, or this token does not open it. list_rooms has "
-                          "the rooms and conversations that you can use.");
+                         "the rooms and conversations that you can use.");
     } else { /* another node may just have made it */
         rpc_close(&call->rpc);
         mcp_free(call);
@@ -128,7 +120,7 @@ void mcp_start(const struct rpc *rpc, const struct tool *tool, const struct http
     if (!fields_read_arguments(&call->arguments, tool->fields, json_get(rpc->params, "arguments"),
                                &error))
         mcp_refuse(call, error.message.text);
-    else if (!params_has(&call->arguments, "room") || take_room(call, request))
+    else if (!params_has(&call->arguments, "room") || take_room(call, tool, request))
         tool->run(call);
 }
 
@@ -164,9 +156,12 @@ bool mcp_keeps(struct mcp_call *call, size_t len)
 void mcp_add_reader(struct mcp_call *call)
 {
     const struct principal *principal = &call->ctx->caller.principal;
+    const struct account *account = principal_reader(call->ctx->accounts, principal);
     json_open(&call->result, "you");
     json_add_text(&call->result, "name", principal_name(principal));
     json_add_text(&call->result, "login", slice_from(principal->login));
+    if (account != NULL && account->choices.zone[0] != '\0')
+        json_add_text(&call->result, "time_zone", slice_from(account->choices.zone));
     buf_add_char(&call->result, '}');
     json_add_time(&call->result, "now", clock_wall_ms());
 }
@@ -196,7 +191,8 @@ static void add_files(struct buf *out, struct slice list)
     buf_add_char(out, ']');
 }
 
-void mcp_add_message(struct mcp_call *call, const struct room_card *card, const struct event *message)
+void mcp_add_message(struct mcp_call *call, const struct room_card *card,
+                     const struct event *message)
 {
     struct buf *out = &call->result;
     struct author author = accounts_author(call->ctx->accounts, message);

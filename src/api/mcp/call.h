@@ -3,8 +3,8 @@
  * A result is a JSON object of at most RESULT_MAX bytes. If there is more, its member "next" has
  * the arguments that continue it. A refusal is a sentence, which a model can act on.
  *
- * Tools read with the caller's principal, so its token's rooms apply (chat/permissions.h). They move
- * no read marker, and make nobody present. One web thread.
+ * Tools read with the caller's principal, so its token's rooms apply (chat/permissions.h). They
+ * move no read marker, and make nobody present. One web thread.
  */
 #pragma once
 #include "actions/task.h"
@@ -32,7 +32,7 @@ struct tool {
 extern const struct tool tool_list_rooms, tool_read_unread, tool_read_messages,
     tool_search_messages, tool_send_message;
 
-#define ROOM_HELP "The value of 'room' in another result, or the room's name."
+#define ROOM_HELP "The 'room' or 'room_name' of another result, or @login for a conversation."
 
 /* Takes over the request, checks the arguments, finds the room, and runs the tool. */
 void mcp_start(const struct rpc *rpc, const struct tool *tool, const struct http_request *request);
@@ -47,6 +47,10 @@ struct slice mcp_text(const struct mcp_call *call, const char *name);
 uint64_t mcp_number(const struct mcp_call *call, const char *name);
 /* The card of a room that the caller may read, or NULL. */
 const struct room_card *mcp_card(const struct mcp_call *call, struct slice key);
+/* Finds such a room by its key or its name (rooms.c). A public room's key is also a name, so for
+ * posting it counts as ambiguous if another room has that name, unless "/" comes before it. */
+const struct room_card *mcp_find_room(const struct mcp_call *call, struct slice typed,
+                                      bool is_for_posting, bool *is_ambiguous);
 /* `done` gets the call as its owner. */
 struct history_asker mcp_asker(struct mcp_call *call, history_fn done);
 
@@ -61,4 +65,5 @@ void mcp_add_reader(struct mcp_call *call);
 void mcp_add_room(struct mcp_call *call, const struct room_card *card);
 void mcp_add_link(struct mcp_call *call, const struct room_card *card, uint64_t number);
 /* Adds the members of a message. */
-void mcp_add_message(struct mcp_call *call, const struct room_card *card, const struct event *message);
+void mcp_add_message(struct mcp_call *call, const struct room_card *card,
+                     const struct event *message);

@@ -7,7 +7,8 @@ enum { READ_MAX = 50, FOUND_MAX = 20, SEARCH_MS = 5000 };
 
 /* ---- reading ---- */
 
-static bool add_read(struct mcp_call *call, const struct room_card *card, const struct event *message)
+static bool add_read(struct mcp_call *call, const struct room_card *card,
+                     const struct event *message)
 {
     size_t len = call->result.len;
     json_open(&call->result, NULL);
@@ -85,13 +86,13 @@ const struct tool tool_read_messages = {
         "A room does not show its threads' replies: if a message has 'replies', pass its number as "
         "'thread'. 'quotes' is the number of an earlier message in the room. If the result has "
         "'next', there are more: call again with those arguments.",
-    .fields = FIELDS(
-        {"room", .is_required = true, .help = ROOM_HELP},
-        {"thread", .type = FIELD_NUMBER,
-         .help = "Read only the thread that has the message with this number."},
-        {"before", .type = FIELD_NUMBER, .help = "Read the messages before this number."},
-        {"after", .type = FIELD_NUMBER,
-         .help = "Read forwards: the first messages after this number. Numbers have gaps."}),
+    .fields =
+        FIELDS({"room", .is_required = true, .help = ROOM_HELP},
+               {"thread", .type = FIELD_NUMBER,
+                .help = "Read only the thread that has the message with this number."},
+               {"before", .type = FIELD_NUMBER, .help = "Read the messages before this number."},
+               {"after", .type = FIELD_NUMBER,
+                .help = "Read forwards: the first messages after this number. Numbers have gaps."}),
     .run = read_messages};
 
 /* ---- searching ---- */
@@ -157,13 +158,15 @@ const struct tool tool_search_messages = {
     .description =
         "Finds up to 20 messages, newest first, also in threads and direct conversations. It "
         "matches text, not meaning: a message must contain all the words, so try one or two, and "
-        "then synonyms. To see what followed a message, call read_messages with its 'thread', or "
-        "with its number as 'after'. If the result has 'next', older messages are not searched "
-        "yet: call again with those arguments.",
+        "then synonyms. It does not match the names of rooms: list_rooms has those. To see what "
+        "followed a message, call read_messages with its 'thread', or with its number as 'after'. "
+        "If the result has 'next', older messages are not searched yet: call again with those "
+        "arguments.",
     .fields = FIELDS(
         {"query", .is_required = true,
          .help = "Up to 8 words or parts of words, or a \"phrase\". There is no OR. Filters, which "
-                 "also work alone: from:LOGIN, from:me, in:ROOM, in:@LOGIN for a conversation, "
+                 "also work alone: from:LOGIN, from:me, in:ROOM or in:\"Two Words\", in:@LOGIN for "
+                 "a conversation, "
                  "has:link, has:file, since:2026-12-01, until:2026-12-24."},
         {"before", .type = FIELD_NUMBER, .help = "Only for a later page: the value in 'next'."}),
     .run = search};
@@ -210,8 +213,9 @@ const struct tool tool_send_message = {
     .fields = FIELDS(
         {"room", .is_required = true, .help = ROOM_HELP},
         {"text", .is_required = true,
-         .help = "Up to 4000 characters, with *bold*, _italic_, `code` and lists. @login notifies "
-                 "that person."},
+         .help =
+             "Up to 4000 characters, with **bold**, *italic*, `code` and lists. @login notifies "
+             "that person."},
         {"thread", .type = FIELD_NUMBER,
          .help = "Reply in the thread of the message with this number."},
         {"id", .help = "A new random text of up to 64 bytes for each message. If a call fails or "
