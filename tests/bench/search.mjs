@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pause } from '../lib/wait.mjs';
 import { median, withNodes } from './nodes.mjs';
+import { create, postTo } from './team.mjs';
 
 /* By Debian package. */
 const lists = { wamerican: '/usr/share/dict/american-english', wngerman: '/usr/share/dict/ngerman', wukrainian: '/usr/share/dict/ukrainian',
@@ -36,6 +37,32 @@ async function find(node, headers, word) {
   return { ms: performance.now() - from, count: numbers.length };
 }
 
+/* The same as an assistant. Resolves to the milliseconds. */
+async function findByTool(node, token, word) {
+  const from = performance.now();
+  for (let next = { query: word }, count = 0; next && count < 20;) {
+    const answer = await postTo(node, 'mcp', token, { jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'search_messages', arguments: next } });
+    const result = JSON.parse(JSON.parse(answer.text).result.content[0].text);
+    count += result.messages.length;
+    next = result.next;
+  }
+  return performance.now() - from;
+}
+
+/* Takes turns with the API. Resolves to the highest ratio of the medians among the kinds of words. */
+async function compareTool(node, session, rooms, kinds) {
+  const { token } = await create(node, 'me/tokens', session, { name: 'bench', access: 'read', rooms }), ratios = [];
+  for (const words of Object.values(kinds)) {
+    const api = [], tool = [];
+    for (const word of words) {
+      api.push((await find(node, { authorization: `Bearer ${session}` }, word)).ms);
+      tool.push(await findByTool(node, token, word));
+    }
+    ratios.push(median(tool) / median(api));
+  }
+  return Math.max(...ratios);
+}
+
 async function metric(node, name) {
   const text = await (await fetch(`${node.url}/metrics`)).text();
   return Number(new RegExp(`^${name} (\\d+)`, 'm').exec(text)[1]);
@@ -52,6 +79,10 @@ async function searchAll([node], token, events, kinds) {
   }
   values.slowest = Math.max(...Object.values(raw).flat().map(one => one.ms));
   values.filter = await metric(node, 'livetea_search_filter_bytes') / events;
+  if (token) {
+    values.tool = await compareTool(node, token, undefined, kinds);
+    values.limited = await compareTool(node, token, Array.from({ length: 50 }, (_, i) => `room-${4 * i}`), kinds);
+  }
   return { raw, values, faults };
 }
 
@@ -60,6 +91,7 @@ export const search = {
   needs: Object.fromEntries(Object.entries(lists).map(([name, file]) => [name, fs.existsSync(file)])),
   figures: { common: { says: 'a common word, ms' }, dated: { says: 'a common word before a date long ago, ms' }, rare: { says: 'a rare word, ms' },
              missing: { says: 'a missing word, ms' }, slowest: { says: `the slowest of ${4 * WORDS} searches, ms` },
+             tool: { says: "an assistant's search, times the API's" }, limited: { says: 'the same in 50 of the 200 rooms' },
              filter: { says: 'memory of the filter, MB for a million messages' } },
   run({ events }) {
     const { words, ...kinds } = vocabulary(), file = path.join(process.env.LIVETEA_TEST_DIR, 'words');

@@ -69,6 +69,7 @@ static void read_json(struct params *params, struct slice text)
     check(params);
     struct field_error error;
     check_result(fields_read_json(params, fields, json, &error), params, &error);
+    check_result(fields_read_arguments(params, fields, json, &error), params, &error);
     json_free(json);
 }
 

@@ -37,6 +37,8 @@ static bool is_only_for_the_leader(enum event_kind kind, enum chat_rejection rej
            rejection == CHAT_NAME_INVALID || rejection == CHAT_ADDRESS_TAKEN ||
            (kind == EVENT_EMAIL_SET && rejection == CHAT_PROOF_REPLACED) ||
            (kind == EVENT_PUSH_ENDED && rejection == CHAT_NO_CREDENTIAL) ||
+           (kind == EVENT_CREDENTIAL_ENDED && rejection == CHAT_NO_CREDENTIAL &&
+            team_format >= FORMAT_NAMED_TOKENS) ||
            (kind == EVENT_IDENTITY_LINKED && rejection == CHAT_ACCOUNT_EXISTS);
 }
 
@@ -195,6 +197,12 @@ const char *invitation_body(const struct fixture *fixture, int64_t ends_ms, unsi
                             const char *role)
 {
     return body_of("%s " CLUSTER " %" PRId64 " %u %s", token_body(fixture), ends_ms, uses, role);
+}
+
+const char *named_token_body(const struct fixture *fixture, uint64_t session, const char *grant)
+{
+    return body_of("%s " CLUSTER " %" PRIu64 " %" PRId64 " %s", token_body(fixture), session,
+                   LATER_MS, grant);
 }
 
 const char *reset_body(const struct fixture *fixture, int64_t ends_ms)

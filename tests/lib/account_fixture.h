@@ -50,6 +50,8 @@ const char *session_body(const struct fixture *fixture, const char *way, uint64_
                          const char *client);
 const char *invitation_body(const struct fixture *fixture, int64_t ends_ms, unsigned uses,
                             const char *role);
+/* `grant` is "ACCESS ROOMS NAME". */
+const char *named_token_body(const struct fixture *fixture, uint64_t session, const char *grant);
 const char *reset_body(const struct fixture *fixture, int64_t ends_ms);
 const char *joining_body(const char *role, unsigned inviter, uint64_t invitation);
 

@@ -181,14 +181,23 @@ static bool item_equal(const struct item *one, const struct item *other)
            bytes_equal(&one->file, &other->file, sizeof one->file);
 }
 
+static bool grant_equal(const struct grant *one, const struct grant *other)
+{
+    return one->token == other->token && one->access == other->access &&
+           strcmp(one->name, other->name) == 0 && one->rooms_count == other->rooms_count &&
+           bytes_equal(one->rooms, other->rooms, sizeof one->rooms);
+}
+
 bool account_equal(const struct account *one, const struct account *other)
 {
     /* A list of members could be incomplete. The initialisers of accounts clear their padding. */
     if (!bytes_equal(one, other, offsetof(struct account, memberships)) ||
         one->memberships_count != other->memberships_count ||
         one->credentials_count != other->credentials_count ||
-        one->items_count != other->items_count)
+        one->items_count != other->items_count || one->grants_count != other->grants_count)
         return false;
+    for (size_t i = 0; i < one->grants_count; i++)
+        if (!grant_equal(&one->grants[i], &other->grants[i])) return false;
     for (size_t i = 0; i < one->items_count; i++)
         if (!item_equal(&one->items[i], &other->items[i])) return false;
     for (size_t i = 0; i < one->credentials_count; i++)

@@ -46,7 +46,7 @@ static void has_same_accounts_without_secrets(const struct chat *chat, const str
         memset(expected.factor_seed, 0, sizeof expected.factor_seed);
         /* The secret factor_set has the first step. Without the seed, no code works anyway. */
         if (accounts_at(imported->accounts, i)->code_step == 0) expected.code_step = 0;
-        expected.credentials_count = 0;
+        expected.credentials_count = expected.grants_count = 0;
         if (!expected.has_identity) memset(expected.proof, 0, sizeof expected.proof);
         assert_true(account_equal(&expected, accounts_at(imported->accounts, i)));
     }
@@ -69,7 +69,7 @@ static void check_erasure(const struct chat *chat, const struct event *event)
 {
     const struct room_card *card = catalog_find(chat->catalog, event->room);
     const struct account *account = accounts_find(chat->accounts, &event->account);
-    if (event->kind == EVENT_PUSH_SUBSCRIBED)
+    if (event->kind == EVENT_PUSH_SUBSCRIBED || event->kind == EVENT_NAMED_TOKEN_MADE)
         assert_int_equal(event->is_erased,
                          account->is_erased && event->version >= FORMAT_ERASED_TRACES);
     else if (is_account_kind(event->kind))

@@ -352,6 +352,63 @@ static void each_event_ends_its_credentials(void **state)
     }
 }
 
+static void a_named_token_needs_a_session_and_a_place(void **state)
+{
+    struct fixture *fixture = *state;
+    enum event_kind kind = EVENT_NAMED_TOKEN_MADE;
+    team_format = FORMAT_NAMED_TOKENS;
+    uint64_t session = sign_in(fixture, OLA, "x");
+    EXPECT(CHAT_FORBIDDEN, KARI, kind, OLA, named_token_body(fixture, session, "read  x"));
+    EXPECT(CHAT_TEXT_INVALID, OLA, kind, OLA, named_token_body(fixture, session, "read 00 x"));
+    for (size_t i = 0; i < NAMED_TOKENS_MAX; i++)
+        must_act(fixture, OLA, kind, OLA, named_token_body(fixture, session, "full  x"));
+    EXPECT(CHAT_TOKENS_FULL, OLA, kind, OLA, named_token_body(fixture, session, "full  x"));
+    must_act(fixture, OLA, EVENT_TOKENS_ENDED, OLA, "");
+    uint64_t last =
+        must_act(fixture, OLA, kind, OLA, named_token_body(fixture, session, "read  x"));
+    EXPECT(CHAT_NO_CREDENTIAL, OLA, kind, OLA, named_token_body(fixture, last, "read  x"));
+    must_act(fixture, OLA, EVENT_PASSWORD_SET, OLA, proved_by(proof_of(fixture, OLA)));
+    EXPECT(CHAT_NO_CREDENTIAL, OLA, kind, OLA, named_token_body(fixture, session, "read  x"));
+    assert_true(is_valid(fixture, OLA, last));
+}
+
+/* It holds for kinds that are added later, too. */
+static void named_tokens_end_and_lapse_with_the_unnamed_one(void **state)
+{
+    struct fixture *fixture = *state;
+    team_format = FORMAT_NAMED_TOKENS;
+    must_act(fixture, OLA, EVENT_IDENTITY_LINKED, OLA, proved_by(proof_of(fixture, OLA)));
+    uint64_t session = must_act(fixture, OLA, EVENT_SESSION_BEGAN, OLA,
+                                session_body(fixture, "provider", proof_of(fixture, OLA), "x"));
+    uint64_t unnamed = must_act(fixture, OLA, EVENT_TOKEN_SET, OLA, token_body(fixture));
+    uint64_t named = must_act(fixture, OLA, EVENT_NAMED_TOKEN_MADE, OLA,
+                              named_token_body(fixture, session, "read  x"));
+    struct directory directory = directory_of(&fixture->chat);
+    assert_true(accepts(&directory, OLA, named));
+    directory.now_ms = team_ms + EXTERNAL_TOKEN_MS;
+    assert_false(accepts(&directory, OLA, named));
+
+    const struct account *before = account_of_person(&fixture->chat, OLA);
+    size_t ending = 0;
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+        if (!is_account_kind(kind) || kind == EVENT_TOKEN_SET || is_item_kind(kind)) continue;
+        struct account_erasures erasures = {.count = 0};
+        struct event event = {.kind = kind,
+                              .number = named + 1,
+                              .account = before->id,
+                              .at_ms = team_ms,
+                              .version = team_format,
+                              .body = slice_from(good_body(fixture, kind, OLA, session))};
+        struct shared *bytes = account_apply(before, &before->id, &event, &erasures);
+        bool has_ended = account_credential(account_of(bytes), unnamed) == NULL;
+        assert_int_equal(account_credential(account_of(bytes), named) == NULL, has_ended);
+        assert_int_equal(account_grant(account_of(bytes), named) == NULL, has_ended);
+        ending += has_ended;
+        shared_unref(bytes);
+    }
+    assert_true(ending >= 5);
+}
+
 static void a_session_lasts_30_days_from_its_renewal(void **state)
 {
     struct fixture *fixture = *state;
@@ -605,6 +662,8 @@ int main(void)
         TEAM_TEST(a_reset_link_locks_the_password_until_it_is_used),
         TEAM_TEST(a_locked_password_changes_nothing),
         TEAM_TEST(each_event_ends_its_credentials),
+        TEAM_TEST(a_named_token_needs_a_session_and_a_place),
+        TEAM_TEST(named_tokens_end_and_lapse_with_the_unnamed_one),
         TEAM_TEST(a_session_lasts_30_days_from_its_renewal),
         TEAM_TEST(access_through_a_provider_needs_a_recent_sign_in),
         TEAM_TEST(a_script_that_signs_in_often_ends_its_own_sessions),

@@ -62,6 +62,8 @@ static void each_kind_has_its_senders(void **state)
                  {EVENT_RESET_LINK_MADE, ADMIN, ""},
                  {EVENT_ACCOUNT_CREATED, MEMBER, ""},
                  {EVENT_TOKEN_SET, MEMBER, ""},
+                 {EVENT_NAMED_TOKEN_MADE, MEMBER, ""},
+                 {EVENT_TOKENS_ENDED, MEMBER, ""},
                  {EVENT_LOGIN_SET, MEMBER, ""},
                  {EVENT_NAME_SET, MEMBER, ""},
                  {EVENT_STATUS_SET, MEMBER, ""},

@@ -590,21 +590,18 @@ static void an_upgrade_erases_the_push_addresses_of_erased_people(void **state)
     assert_false(wipe_is_needed(fixture->store));
 }
 
-/* A node may fetch the subscription from another store, and then get its end from raft's log. */
-static void the_end_of_an_erased_subscription_applies(void **state)
+/* A node may fetch the erased event from another store, and then get its end from raft's log. */
+static void assert_end_applies(struct fixture *fixture, uint64_t number, enum event_kind kind)
 {
-    struct fixture *fixture = *state;
     struct chat late;
     struct event event;
-    begin_team(fixture);
-    uint64_t number = subscribe(fixture, OLA, "phone");
     erase_event(fixture, number);
     chat_init(&late, &fixture->chat.limits);
     for (size_t i = 0; i < number; i++) {
         assert_int_equal(event_decode(&event, shared_slice(fixture->events[i]), NULL), 0);
         assert_int_equal(chat_take(&late, &event, NULL), 0);
     }
-    struct command end = {.kind = EVENT_PUSH_ENDED,
+    struct command end = {.kind = kind,
                           .room = slice_of(""),
                           .sender = slice_of(""),
                           .sender_id = event.account,
@@ -616,6 +613,24 @@ static void the_end_of_an_erased_subscription_applies(void **state)
                           .format = team_format};
     assert_int_equal(chat_apply(&late, &end, number, &event), CHAT_APPLIED);
     chat_close(&late);
+}
+
+static void the_end_of_an_erased_subscription_applies(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    assert_end_applies(fixture, subscribe(fixture, OLA, "phone"), EVENT_PUSH_ENDED);
+}
+
+static void the_end_of_an_erased_token_applies(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_NAMED_TOKENS;
+    uint64_t session = sign_in(fixture, OLA, "x");
+    uint64_t number = must_act(fixture, OLA, EVENT_NAMED_TOKEN_MADE, OLA,
+                               named_token_body(fixture, session, "read  Claude"));
+    assert_end_applies(fixture, number, EVENT_CREDENTIAL_ENDED);
 }
 
 int main(void)
@@ -636,6 +651,7 @@ int main(void)
         STORE_TEST(an_erased_person_leaves_the_file),
         STORE_TEST(an_upgrade_erases_the_push_addresses_of_erased_people),
         STORE_TEST(the_end_of_an_erased_subscription_applies),
+        STORE_TEST(the_end_of_an_erased_token_applies),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

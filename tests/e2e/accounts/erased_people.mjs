@@ -14,7 +14,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 const limit = { timeout: deadline(120_000) };
 const matches = (text, pattern) => [...text.matchAll(pattern)].map(match => match[1]);
 
-/* Gives a person three push addresses and two reminders. Resolves to the stored texts. */
+/* Gives a person three push addresses, two reminders and two tokens. Resolves to the stored texts. */
 async function leaveTraces(node, service, login, token, due) {
   const addDevice = async () => (await subscribe(node, token, service)).path;
   const texts = [await addDevice(), await addDevice()]; // the second replaces the first
@@ -28,10 +28,15 @@ async function leaveTraces(node, service, login, token, due) {
   await until('it is due', async () => (await must(node, 'GET /api/me/unread', token)).reminders);
   const { number } = await must(node, 'POST /api/rooms/lobby/messages', token, { text: 'hello' });
   await must(node, `PUT /api/me/later/${number}`, token, { due });
+  for (const name of [`token of ${login}`, `revoked token of ${login}`]) {
+    const { id } = await must(node, 'POST /api/me/tokens', token, { name, access: 'read' });
+    if (name.startsWith('revoked')) await must(node, `DELETE /api/me/tokens/${id}`, token);
+    texts.push(name);
+  }
   return [...texts, text, `${past.getTime()}`, `${due.getTime()}`];
 }
 
-test('push addresses and reminders leave disks, backups and exports', limit, async t => {
+test('push addresses, reminders and tokens leave disks, backups and exports', limit, async t => {
   const service = await PushService.start();
   t.after(() => service.stop());
   const env = { TEA_TEST_WIPE_AFTER_MS: '1000' };
@@ -50,10 +55,12 @@ test('push addresses and reminders leave disks, backups and exports', limit, asy
 
   await must(node, 'POST /api/accounts/olav/deactivate', kari, {});
   await must(node, 'DELETE /api/accounts/olav', kari);
+  const signIns = JSON.stringify(await must(node, 'GET /api/audit?list=sign-ins', kari));
+  assert.deepEqual([/token of kari/.test(signIns), /token of olav/.test(signIns)], [true, false]);
   for (const [save, load] of Object.entries({ backup: 'restore', export: 'import' })) {
     await outputOf(cluster.cli([save, file(save)]));
     const bytes = fs.readFileSync(file(save));
-    const expected = kept.filter(text => save === 'backup' || !text.startsWith('/push/'));
+    const expected = kept.filter(text => save === 'backup' || !/^\/push\/|token/.test(text));
     assert.deepEqual(
       [...kept, ...gone].filter(text => bytes.includes(text)),
       expected,

@@ -164,21 +164,22 @@ test('the settings page makes, lists and revokes them', limit, async () => {
   const inputs = (page, name) => tags(page, 'input').filter(tag => attribute(tag, 'name') === name);
   const ticked = (page, name) =>
     inputs(page, name).flatMap(tag => (/ checked/.test(tag) ? attribute(tag, 'value') : []));
-  assert.deepEqual(ticked(html, 'access'), ['read']);
+  assert.deepEqual(ticked(html, 'choice'), ['read']);
   assert.match(html, /<option value="90" selected/);
-  const post = (access, rooms) =>
+  const post = (choice, rooms) =>
     postForm(
       `${node.url}/-/settings`,
       [
         ['_csrf_token', attribute(inputs(html, '_csrf_token')[0], 'value')],
-        ...Object.entries({ do: 'named-token', name: '<u>Claude', access, days: 90 }),
+        ...Object.entries({ do: 'named-token', name: '<u>Claude', choice, days: 90 }),
         ...rooms.map(key => ['rooms', key]),
       ],
       { cookie: browser.cookie },
     );
 
   const refused = (await post('full', [room, 'lobby'])).text;
-  assert.match(refused, /cannot be limited to rooms/);
+  assert.match(refused, /That choice includes all rooms/);
+  assert.match((await post('read', [])).text, /Tick at least one room/);
   assert.deepEqual(ticked(refused, 'rooms').sort(), ['lobby', room]);
   const made = (await post('write', [room, 'lobby'])).text;
   const configuration = element(made, 'textarea', tag => attribute(tag, 'id') === 'configuration');
@@ -194,6 +195,9 @@ test('the settings page makes, lists and revokes them', limit, async () => {
   await browser.post({ do: 'end-named-token', id: listed.id });
   assert.doesNotMatch(browser.page.html, /Claude/);
   assert.equal(await works(token), false);
+  await post('read-all', []);
+  const [{ access, rooms }] = (await must(node, 'GET /api/me/tokens', lisa)).tokens;
+  assert.deepEqual([access, rooms], ['read', undefined]);
 });
 
 test('the sign-in rule suspends them, and a restore ends the limited ones', limit, async t => {

@@ -152,9 +152,10 @@ test('the home page asks once, and the settings take the address', limit, async 
   await new Guest(other).signIn(email);
 });
 
-test('a link works once, ends sessions and the token, and needs the factor', limit, async () => {
+test('a link works once, ends sessions and tokens, and needs the factor', limit, async () => {
   const first = await addMailPerson(team, 'ola');
   const { token } = await must(node, 'POST /api/me/token', first);
+  const named = await must(node, 'POST /api/me/tokens', first, { name: 'x', access: 'read' });
   const guest = await new Guest(node).signIn('ola');
   const [, seed] = /name="seed" value="(\w+)"/.exec((await guest.open('/-/security')).html);
   const code = ahead =>
@@ -176,7 +177,8 @@ test('a link works once, ends sessions and the token, and needs the factor', lim
     password: newPassword,
   });
   assert.equal(resultOf(again), 'needs_code');
-  assert.equal((await ask(node, 'GET /api/me', token)).status, 401);
+  for (const ended of [token, named.token])
+    assert.equal((await ask(node, 'GET /api/me', ended)).status, 401);
   assert.equal((await guest.open('/')).path, '/-/sign-in');
   await until('it is logged', () => /result=ok .* way=mailed_link\+code/.test(other.log()));
   for (const one of cluster.nodes) assert.ok(!one.log().includes(link.slice(-40)));

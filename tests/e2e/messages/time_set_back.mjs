@@ -142,6 +142,23 @@ test("searches, day lines and Slack's API work across a wrong date", limit, asyn
   assert.equal((await history(`latest=${seconds}`)).length, 3);
 });
 
+test('a named token from the wrong date does not last the longer for it', limit, async t => {
+  const chat = await Chat.open(t);
+  await chat.restartAt(400);
+  const session = await signIn(chat.node, 'kari');
+  for (const expires_at of [new Date(chat.now + 30 * DAY_MS), undefined])
+    await must(chat.node, 'POST /api/me/tokens', session, {
+      name: 'x',
+      access: 'read',
+      expires_at,
+    });
+  await chat.restartAt(0);
+  await chat.sayOnTime('tea after');
+  const [limited, endless] = (await chat.must('GET /api/me/tokens')).tokens;
+  assert.equal(Math.round((Date.parse(limited.expires_at) - chat.now) / DAY_MS), 30);
+  assert.equal(endless.expires_at, undefined);
+});
+
 test('a note from the wrong date is shown once', limit, async t => {
   const chat = await Chat.open(t);
   await addPerson(chat.cluster, 'ola');

@@ -8,6 +8,7 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { Assistant } from '../../lib/assistant.mjs';
 import { Authority, secure, selfSigned } from '../../lib/authority.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { pack } from '../../lib/deb.mjs';
@@ -161,6 +162,32 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     await until('tea-3 is not ready', async () => (await guide.named('tea-3').run('livetea status --ready')).code !== 0, 20_000, 200);
     for (const { address } of guide.machines) await until(`${address} shows pages`, async () => (await ask(address, '/-/sign-in')).status === 200, 20_000, 200);
     for (const name of ['tea-1', 'tea-2']) await guide.named(name).must('systemctl start livetea');
+    for (const machine of guide.machines) await until('all is well', () => machine.must('livetea status'), 20_000, 200);
+  });
+
+  step("an assistant uses all tools through tea-1's Caddy while its node is killed", async () => {
+    const tea = guide.named('tea-1'), { token: session } = JSON.parse((await ask(tea.address, '/api/sessions', { login: 'kari', password })).text);
+    const made = await ask(tea.address, '/api/me/tokens', { name: 'Claude', access: 'write', rooms: ['lobby'] },
+      { headers: { authorization: `Bearer ${session}`, 'content-type': 'application/json' } });
+    const fetch = async (url, { method, headers, body }) => {
+      const answer = await secure(String(url), { address: tea.address, ca: authority.root, method, headers: Object.fromEntries(new Headers(headers)), body, ms: deadline(15_000) });
+      return new Response(answer.text || null, answer);
+    };
+    const assistant = await Assistant.connect(`https://${chat}`, JSON.parse(made.text).token, { fetch });
+    const call = (name, args) => until(name, () => assistant.call(name, args), 30_000, 200); // as a model repeats a failed call
+    const wishes = Array.from({ length: 10 }, (_, i) => ({ room: 'lobby', text: `steeping ${i}`, id: `pot-${i}` }));
+    const first = await call('send_message', wishes[0]);
+    const killing = tea.must('pkill -KILL -x livetea; systemctl stop livetea');
+    for (const wish of wishes) await call('send_message', wish);
+    await killing;
+    assert.deepEqual(await call('send_message', wishes[0]), first);
+    assert.ok(first.link.startsWith(`https://${chat}/lobby/`));
+    assert.deepEqual((await call('list_rooms')).rooms.map(({ room }) => room), ['lobby']);
+    assert.equal((await call('read_unread')).you.login, 'kari');
+    const textsOf = ({ messages }) => messages.map(({ text }) => text).filter(text => text.startsWith('steeping')).sort();
+    assert.deepEqual(textsOf(await call('read_messages', { room: 'lobby' })), wishes.map(({ text }) => text));
+    assert.deepEqual(textsOf(await call('search_messages', { query: 'steeping' })), wishes.map(({ text }) => text));
+    await tea.must('systemctl start livetea');
     for (const machine of guide.machines) await until('all is well', () => machine.must('livetea status'), 20_000, 200);
   });
 

@@ -135,8 +135,43 @@ test('a name that two rooms have posts in neither', limit, async () => {
   assert.match(await writer.refusal('send_message', { room: 'legal', text: 'x' }), /Several rooms/);
   for (const [place, room] of ['/legal', rooms[1]].entries()) {
     assert.equal((await writer.call('send_message', { room, text: room })).room, rooms[place]);
-    assert.deepEqual(textsOf(await writer.call('read_messages', { room })), [room]);
+    assert.deepEqual(textsOf(await writer.call('read_messages', { room: rooms[place] })), [room]);
   }
+});
+
+test("a conversation has its person's name and login, also beside a room with those", async () => {
+  const direct = (await must(node, 'POST /api/direct', ola, { with: ['kari'] })).room;
+  assert.equal((await reader.call('read_messages', { room: 'Ola' })).room, direct);
+  const writer = await connect({ access: 'write', rooms: [direct, await addRoom('ola')] });
+  for (const room of ['Ola', 'ola'])
+    assert.match(await writer.refusal('send_message', { room, text: 'x' }), /Several rooms/);
+  for (const [room, key] of Object.entries({ '@ola': direct, '#ola': 'ola' }))
+    assert.equal((await writer.call('send_message', { room, text: 'x' })).room, key);
+});
+
+test('read_unread skips nothing that changes between its pages', limit, async () => {
+  const rooms = [];
+  for (const name of ['a', 'b', 'c', 'd']) {
+    rooms.push(await addRoom(`busy-${name}`));
+    await sayMany(rooms.at(-1), 4, 'x'.repeat(4000));
+  }
+  const assistant = await connect({ rooms });
+  const first = await assistant.call('read_unread');
+  const seen = first.rooms.map(one => one.room);
+  const later = rooms.find(room => !seen.includes(room));
+  await say(ola, later, '@kari');
+  await must(node, `PATCH /api/rooms/${seen[0]}`, kari, { muted: true });
+  const rest = await assistant.pages('read_unread', first.next);
+  assert.deepEqual(
+    [...seen, ...rest.flatMap(page => page.rooms.map(one => one.room))].sort(),
+    rooms,
+  );
+
+  const lines = await sayMany(later, 30, 'line');
+  const [page] = (await assistant.call('read_unread', { room: later })).rooms;
+  await must(node, `DELETE /api/rooms/${later}/messages/${lines[0]}`, ola);
+  const [next] = (await assistant.call('read_unread', page.next)).rooms;
+  assert.deepEqual(numbersOf([page, next]).slice(5), lines);
 });
 
 test('each `next` leads through everything once, also with the longest texts', limit, async () => {
@@ -184,6 +219,7 @@ test('a bad argument names its cause, and the habits of models are forgiven', as
     ['read_messages', { room: 'lobby', thread: 1.5 }, /'thread' must be a number/],
     ['read_messages', { room: 'lobby', thread: [3] }, /'thread' must be a number/],
     ['read_messages', { room: 'lobby', thread: 1e9 }, /no such message/],
+    ['read_unread', { after: 'yesterday' }, /'after' must be the value/],
     ['read_messages', { room: 'nowhere' }, /no such room.*list_rooms/],
     ['search_messages', { query: 'since:friday' }, /not a day/],
   ])

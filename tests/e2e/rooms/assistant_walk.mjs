@@ -75,11 +75,11 @@ const callsOf = ({ open, login }) => [
   ['read_messages', { room: `twin-${login}` }],
   ['read_messages', { room: open, thread: 'NUMBER' }],
   ['send_message', { room: open, thread: 'NUMBER', text: 'hello' }],
-  ...['KEY', '/KEY', 'TITLE', '#TITLE'].flatMap(room => [
+  ...['KEY', '/KEY', 'TITLE', '#TITLE', '@TITLE'].flatMap(room => [
     ['read_unread', { room }],
     ['read_messages', { room }],
     ['read_messages', { room, thread: 'NUMBER' }],
-    ['search_messages', { query: `needle in:${room}` }],
+    ...(room === '@TITLE' ? [] : [['search_messages', { query: `needle in:${room}` }]]),
     ['send_message', { room, text: 'hello' }],
   ]),
 ];
@@ -108,7 +108,7 @@ for (const login of ['boss', 'visitor']) {
         for (const one of [token, control]) {
           const what = `${method} ${prefix}${where.replace(/:\w+/g, '1')}`;
           const { status, value } = await ask(node, what, one, method === 'GET' ? undefined : {});
-          const isApart = prefix !== '' && pattern.startsWith('/api/cluster/');
+          const isApart = prefix !== '' && /^\/api\/(cluster|events)/.test(pattern);
           const refusal =
             pattern === '/api/:method' ? [200, 'invalid_auth'] : [403, 'limited_token'];
           assert.deepEqual([status, value?.error], isApart ? [404, 'not_found'] : refusal, what);
@@ -155,7 +155,7 @@ test('a token loses a room with its person, and keeps a renamed one', limit, asy
   const rooms = [
     await addRoom('before', ['boss']),
     await addRoom('left', ['boss'], { private: true }),
-    await addRoom('deleted', ['boss']),
+    await addRoom('deleted', []),
   ];
   for (const room of rooms) await say(host, room, 'chamomile');
   const { token } = await makeToken(node, session, { access: 'write', rooms });
@@ -163,6 +163,9 @@ test('a token loses a room with its person, and keeps a renamed one', limit, asy
   await must(node, 'PATCH /api/rooms/before', host, { name: 'after' });
   await must(node, `DELETE /api/rooms/${rooms[1]}/members/boss`, host);
   await operate(cluster, 'POST /api/rooms/deleted/delete', { confirm: true });
+  await say(host, await addRoom('deleted', ['boss']), 'chamomile in a new room with that name');
+  await node.stop();
+  await node.start().ready();
   for (const room of rooms.slice(1)) {
     assert.match(await assistant.refusal('read_messages', { room }), /no such room/);
     assert.match(await assistant.refusal('send_message', { room, text: 'x' }), /no such room/);

@@ -4,10 +4,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { Assistant, makeToken } from '../../lib/assistant.mjs';
 import { positionsOf } from '../../lib/read_positions.mjs';
 import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
 import { countUnread } from '../../lib/unread_oracle.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
 const people = {}; // login => { token, id, cookie }
@@ -151,18 +153,54 @@ const compareWithOracle = () => until('every node counts as the oracle does', as
   return true;
 }, 60_000, 300);
 
-test('every node counts as the oracle does, through restarts and a lost checkpoint', limit, async () => {
+/* The badge, or else the quiet number, that the sidebar shows beside each room. */
+async function sidebarOf(node, login) {
+  const { html } = await new Guest(node, { cookie: people[login].cookie }).open('/');
+  const numberOf = mark => Number(new RegExp(`\\.${mark}\\{--w:700;[^}]*?--[mn]:"(\\d+)`).exec(html)?.[1] ?? 0);
+  return new Map([...html.matchAll(/<li[^>]* class="([\w-]+)[^>]*>\s*<a [^>]*?href="\/([^"]+)"/g)].map(([, mark, key]) => [key, numberOf(mark)]));
+}
+
+/* Call it after compareWithOracle, when all nodes agree. Resolves to the number of unread rooms. */
+async function compareWithAssistant(login, node) {
+  const { id, token } = people[login], before = cluster.nodes.map(each => positionsOf(each, id));
+  const right = await unread(node, login), sidebar = await sidebarOf(node, login);
+  const assistant = await Assistant.connect(node.url, (await makeToken(node, token)).token), found = await assistant.unread();
+  assert.deepEqual(Object.fromEntries(found.map(room => [room.room, room.unread])), right);
+  for (const { room, unread: { messages, mentions, replies }, messages: listed } of found) {
+    const { isDirect, members, messages: all } = rooms.find(({ key }) => key === room);
+    const isLine = ({ number }) => all.some(other => other.number === number && (!other.thread || other.inRoom));
+    if (members.has(login) && !members.get(login).isMuted) assert.equal(sidebar.get(room), mentions || messages, room);
+    assert.equal(new Set(listed.map(({ number }) => number)).size, listed.length);
+    assert.ok(listed.length >= Math.max(messages, mentions + replies) && listed.length <= messages + mentions + replies, room);
+    if (!isDirect) assert.equal(listed.filter(item => item.why !== 'new').length, mentions + replies, room);
+    assert.ok(listed.every(item => item.login !== login && !item.removed && (item.why !== 'new' || isLine(item))), room);
+    await assistant.call('read_messages', { room });
+  }
+  await pause(1500); // nodes save and exchange their markers every second
+  assert.deepEqual([await unread(node, login), cluster.nodes.map(each => positionsOf(each, id))], [right, before]);
+  return found.length;
+}
+
+async function compareAll() {
+  await compareWithOracle();
+  await until('all nodes have the same markers', () => Object.values(people).every(({ id }) =>
+    cluster.nodes.every(node => isDeepStrictEqual(positionsOf(node, id), positionsOf(one, id)))), 60_000, 300);
+  const unreadRooms = await Promise.all(Object.keys(people).map((login, i) => compareWithAssistant(login, cluster.nodes[i % 3])));
+  assert.ok(unreadRooms.some(count => count > 0));
+}
+
+test('every node and assistant counts as the oracle does, through restarts and a lost checkpoint', limit, async () => {
   await addRoom(await create('kari', 'tea', ['ola', 'per']), ['kari', 'ola', 'per']);
   await addRoom(await create('ola', 'plans', ['per', 'lisa'], { private: true }), ['ola', 'per', 'lisa']);
   await addRoom((await as('kari', 'POST /api/direct', { with: ['lisa'] })).room, ['kari', 'lisa'], true);
   for (let i = 0; i < 50; i++) await act();
-  await compareWithOracle();
+  await compareAll();
   for (const hasCheckpoint of [true, false]) {
     await three.stop();
     if (!hasCheckpoint) fs.rmSync(path.join(three.dataDir, 'projections'));
     for (let i = 0; i < 50; i++) await act();
     await three.start().ready();
-    await compareWithOracle();
+    await compareAll();
   }
 });
 

@@ -306,6 +306,13 @@ function rollingUpgrade(release, oldFormat) {
     await must(two, choose, eve, { quiet_days: [] });
   });
 
+  test('named tokens wait, but an assistant can use the unnamed one', limit, async () => {
+    const eve = await signIn(two, 'eve'), { token } = await must(two, 'POST /api/me/token', eve);
+    assert.equal((await ask(two, 'POST /api/me/tokens', eve, { name: 'x', access: 'read' })).value.error, 'not_yet');
+    const call = { jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'list_rooms' } };
+    assert.match((await must(two, 'POST /api/mcp', token, call)).result.content[0].text, /questions/);
+  });
+
   if (oldFormat === 3) test('the sign-in rule and second factors wait', limit, async () => {
     const { status, value } = await ask(two, 'POST /api/sign-in-rule', cluster.token(), { rule: 'second-factor', confirm: true });
     assert.deepEqual([status, value.error], [409, 'not_yet']);
