@@ -1375,6 +1375,7 @@ paths:
               properties:
                 name: {type: string, description: 1 to 40 characters. Administrators see it in the audit log}
                 access: &access
+                  type: string
                   enum: [read, write, full]
                   description: '`read` and `write` open only `/api/mcp`. Other routes answer 403 `limited_token`'
                 rooms:
@@ -1430,8 +1431,8 @@ paths:
               type: object
               required: [jsonrpc, method]
               properties:
-                jsonrpc: {const: '2.0'}
-                id: {type: [string, integer]}
+                jsonrpc: {type: string, enum: ['2.0']}
+                id: {oneOf: [{type: string}, {type: integer}]}
                 method: {type: string}
                 params: {type: object, additionalProperties: true}
       responses:
@@ -1442,8 +1443,8 @@ paths:
               schema:
                 type: object
                 properties:
-                  jsonrpc: {const: '2.0'}
-                  id: {type: [string, integer]}
+                  jsonrpc: {type: string, enum: ['2.0']}
+                  id: {oneOf: [{type: string}, {type: integer}]}
                   result: {type: object, additionalProperties: true}
                   error: {description: 'An object of JSON-RPC, or a code as on other routes'}
                   message: {type: string}

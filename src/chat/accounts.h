@@ -98,6 +98,6 @@ struct author {
 struct author accounts_author(const struct accounts *accounts, const struct event *event);
 
 /* Lists the accounts that an event changes, some in each call. Returns false when none are left.
- * `place` is 0 before the first call. Only room_deleted needs the table, to find who has the room. */
+ * `place` is 0 before the first call. Only room_deleted needs the table, to find its accounts. */
 bool accounts_next_subjects(const struct accounts *accounts, const struct event *event,
                             size_t *place, struct id_list *ids);

@@ -49,7 +49,7 @@ async function findByTool(node, token, word) {
   return performance.now() - from;
 }
 
-/* Takes turns with the API. Resolves to the highest ratio of the medians among the kinds of words. */
+/* Takes turns with the API. Resolves to the ratio of the medians for the worst kind of words. */
 async function compareTool(node, session, rooms, kinds) {
   const { token } = await create(node, 'me/tokens', session, { name: 'bench', access: 'read', rooms }), ratios = [];
   for (const words of Object.values(kinds)) {
@@ -81,7 +81,7 @@ async function searchAll([node], token, events, kinds) {
   values.filter = await metric(node, 'livetea_search_filter_bytes') / events;
   if (token) {
     values.tool = await compareTool(node, token, undefined, kinds);
-    values.limited = await compareTool(node, token, Array.from({ length: 50 }, (_, i) => `room-${4 * i}`), kinds);
+    values.limited = await compareTool(node, token, Array.from({ length: 50 }, (_, i) => `room-${4 * i + 4}`), kinds);
   }
   return { raw, values, faults };
 }

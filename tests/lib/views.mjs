@@ -302,6 +302,7 @@ async function ownMenu(tour, tabs, company) {
   await tour.view(tabs, 'own-status', url, open, click('.own-menu .i-pencil'), shows('.own-form'));
   await tour.view(tabs, 'own-pause', url, open, click('.own-menu .i-bell-off'), shows('.own-form'));
   await tour.view(tabs, 'partner', `${url}/${direct}`, click('#partner'), shows('#card'));
+  await tour.view(tabs, 'new-token', `${url}/-/settings`, click('#tokens summary'));
   await tour.view(tabs, 'quiet-days', `${url}/-/settings`, click('[name=sun]'));
   await company.ask('kari', 'DELETE /api/me/pause');
 }

@@ -19,8 +19,8 @@ enum reason { FOR_MENTION = 1, FOR_REPLY, FOR_ROOM };
 
 struct place { /* zeroed = before all */
     uint64_t reason;
-    /* Of a message: its seq with FOR_ROOM, and else its number. Of a room: half its short id, so
-     * that slice_to_u64 can read it. */
+    /* A message has its seq here with FOR_ROOM, and else its number. A room has half its short id,
+     * so that slice_to_u64 can read it. */
     uint64_t order;
 };
 
@@ -90,8 +90,8 @@ static int by_message_and_place(const void *left, const void *right)
     return order != 0 ? order : by_place(left, right);
 }
 
-/* Lists the messages after a place, each with its first reason, and returns how many. Of those
- * FOR_ROOM, it lists only enough to tell whether there are more than SHOWN_MAX. */
+/* Lists the messages after a place, each with its first reason, and returns how many. It lists
+ * only enough messages FOR_ROOM to tell whether there are more than SHOWN_MAX. */
 static size_t list_items(struct buf *items, struct inbox_reader reader, uint64_t room,
                          struct place after)
 {

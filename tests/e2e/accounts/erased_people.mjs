@@ -14,7 +14,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 const limit = { timeout: deadline(120_000) };
 const matches = (text, pattern) => [...text.matchAll(pattern)].map(match => match[1]);
 
-/* Gives a person three push addresses, two reminders and two tokens. Resolves to the stored texts. */
+/* Gives a person push addresses, reminders and tokens. Resolves to the stored texts. */
 async function leaveTraces(node, service, login, token, due) {
   const addDevice = async () => (await subscribe(node, token, service)).path;
   const texts = [await addDevice(), await addDevice()]; // the second replaces the first

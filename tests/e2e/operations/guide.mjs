@@ -174,7 +174,8 @@ else if (apart(import.meta.url)) describe('the guide', () => {
       return new Response(answer.text || null, answer);
     };
     const assistant = await Assistant.connect(`https://${chat}`, JSON.parse(made.text).token, { fetch });
-    const call = (name, args) => until(name, () => assistant.call(name, args), 30_000, 200); // as a model repeats a failed call
+    // A model also repeats a call that has failed.
+    const call = (name, args) => until(name, () => assistant.call(name, args), 30_000, 200);
     const wishes = Array.from({ length: 10 }, (_, i) => ({ room: 'lobby', text: `steeping ${i}`, id: `pot-${i}` }));
     const first = await call('send_message', wishes[0]);
     const killing = tea.must('pkill -KILL -x livetea; systemctl stop livetea');

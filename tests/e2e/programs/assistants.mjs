@@ -180,7 +180,7 @@ test('each `next` leads through everything once, also with the longest texts', l
   const lines = [...(await sayMany(room, 5, long)), ...(await sayMany(room, 110, 'oolong'))];
   const replies = await sayMany(room, 55, 'oolong @kari', { thread: lines[0] });
   await must(node, `PATCH /api/rooms/${room}/messages/${lines[1]}`, ola, { text: `${long}!` });
-  const sorted = numbers => numbers.toSorted((a, b) => a - b);
+  const sorted = numbers => [...numbers].sort((a, b) => a - b);
 
   for (const [more, all] of [
     [{}, lines],
