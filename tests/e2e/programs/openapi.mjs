@@ -388,11 +388,12 @@ describe('a cluster answers as described', () => {
     const named = await kari('POST /api/me/tokens', 201, { body: { name: 'Claude', access: 'read', rooms: ['lobby'], expires_at: '2200-01-01T00:00:00Z' } });
     await kari('GET /api/me/tokens', 200);
     await kari('POST /api/mcp', 200, { body: { jsonrpc: '2.0', id: 1, method: 'tools/list' } });
-    await kari('POST /api/mcp', 202, { body: { jsonrpc: '2.0', method: 'notifications/initialized' } });
+    const headers = { authorization: `Bearer ${session.token}` };
+    await api.ask(one, 'POST /api/mcp', 202, { headers, body: { jsonrpc: '2.0', method: 'notifications/initialized' } });
     const _meta = { 'io.modelcontextprotocol/protocolVersion': '2026-07-28', 'io.modelcontextprotocol/clientCapabilities': {} };
     const unknown = { jsonrpc: '2.0', id: 1, method: 'x', params: { _meta } };
     await kari('POST /api/mcp', 400, { body: unknown });
-    await kari('POST /api/mcp', 404, { body: unknown, headers: { authorization: `Bearer ${session.token}`, 'mcp-protocol-version': '2026-07-28', 'mcp-method': 'x' } });
+    await kari('POST /api/mcp', 404, { body: unknown, headers: { ...headers, 'mcp-protocol-version': '2026-07-28', 'mcp-method': 'x' } });
     await kari('DELETE /api/me/tokens/{id}', 200, { params: { id: named.id } });
     const { room } = await must(one, 'POST /api/rooms', session.token, { name: 'Left', private: true });
     await must(one, `DELETE /api/rooms/${room}/members/kari`, session.token);
