@@ -7,7 +7,8 @@ livetea_layer(api
         accounts/unread.c files/download.c files/find.c files/piece_pool.c files/upload.c
         accounts/emoji.c accounts/later.c files/upload_bytes.c files/upload_routes.c
         apps/join.c apps/lease.c apps/payload.c apps/socket.c bot_feed.c
-        accounts/tokens.c mcp/call.c mcp/messages.c mcp/rooms.c mcp/route.c mcp/rpc.c mcp/unread.c
+        accounts/tokens.c mcp/list_rooms.c mcp/message_tools.c mcp/read_unread.c mcp/room_names.c
+        mcp/route.c mcp/rpc.c mcp/tool_call.c
         slack/arguments.c slack/call.c slack/channel.c slack/files.c slack/lookup.c
         slack/messages.c slack/methods.c slack/post.c slack/reading.c slack/stream.c slack/token.c
     BELOW auth node config push slack pages actions live web cluster projections store chat base)

@@ -1,7 +1,7 @@
 /* POST /api/mcp: the methods of the Model Context Protocol, and the table of tools. */
 #include "actions/actions.h"
 #include "api/access.h"
-#include "api/mcp/call.h"
+#include "api/mcp/tool_call.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/worker/web_thread.h"

@@ -406,7 +406,7 @@ for (const kind of ['chromium', 'firefox']) describe(`the offline page in ${kind
   test('a form in the settings stays, and says that it was not sent', limit, async () => {
     const tab = await visit('/lobby'), { page } = tab;
     await page.goto(`${one.link.url}/-/settings`);
-    const field = page.locator('input[name=name]'), save = () => field.press('Enter', { noWaitAfter: true });
+    const field = page.locator('#name'), save = () => field.press('Enter', { noWaitAfter: true });
     await field.fill('Kari Moe');
     cut(one, two, three);
     await save();

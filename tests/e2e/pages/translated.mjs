@@ -38,6 +38,7 @@ const untranslated = [
   [/^#language option$/, /^[^⟦]+$/], // each language has its own name
   [/^#health /, /\([ -~]+\)(?=\s*(⟦|$))/], // the cluster page's report, for the operator
   [/^#audit /, /ui\.call_url/],
+  [/^#(named-tokens|audit) /, /Claude/], // the name of the sample's token
 ];
 
 let browser;

@@ -47,10 +47,6 @@ struct slice mcp_text(const struct mcp_call *call, const char *name);
 uint64_t mcp_number(const struct mcp_call *call, const char *name);
 /* The card of a room that the caller may read, or NULL. */
 const struct room_card *mcp_card(const struct mcp_call *call, struct slice key);
-/* Finds such a room by its key or its name (rooms.c). A public room's key is also a name, so for
- * posting it counts as ambiguous if another room has that name, unless "/" comes before it. */
-const struct room_card *mcp_find_room(const struct mcp_call *call, struct slice typed,
-                                      bool is_for_posting, bool *is_ambiguous);
 /* `done` gets the call as its owner. */
 struct history_asker mcp_asker(struct mcp_call *call, history_fn done);
 

@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "api/mcp/call.h"
+#include "api/mcp/tool_call.h"
 #include "base/json.h"
 #include "base/sorted.h"
 #include "node/worker/page_markers.h"

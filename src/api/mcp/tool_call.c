@@ -1,7 +1,8 @@
-#include "api/mcp/call.h"
+#include "api/mcp/tool_call.h"
 
 #include <inttypes.h>
 
+#include "api/mcp/room_names.h"
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
@@ -89,7 +90,7 @@ static bool take_room(struct mcp_call *call, const struct tool *tool,
     struct request_context *ctx = call->ctx;
     bool is_ambiguous = false;
     const struct room_card *card =
-        mcp_find_room(call, mcp_text(call, "room"), tool->writes, &is_ambiguous);
+        mcp_find_room(ctx, mcp_text(call, "room"), tool->writes, &is_ambiguous);
     if (card != NULL && !is_ambiguous)
         ctx->room = web_thread_room(ctx->thread, &ctx->caller.principal, card->key);
     if (ctx->room != NULL) return true;

@@ -1,5 +1,5 @@
 /* The tools read_messages, search_messages and send_message. */
-#include "api/mcp/call.h"
+#include "api/mcp/tool_call.h"
 #include "base/json.h"
 #include "node/worker/submit.h"
 
