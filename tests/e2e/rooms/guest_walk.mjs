@@ -37,6 +37,7 @@ const blindRoutes = [
   // They concern only the caller, or what they add.
   / \/(session$|-\/(sign-in|join|reset|oidc|forgot|unsubscribe)|api\/(uploads|sessions|password-resets))/,
   / \/api\/me(\/(notifications|push|push\/test|status|pause|password|token|picture|email))?$/,
+  /^(GET|DELETE) \/api\/me\/tokens/,
   /^POST \/-\/(security|settings|emoji)$/,
   // They concern the whole chat, or a new account.
   / \/api\/(invitations|retention|sign-in-rule|emoji|pictures\/emoji)/,
@@ -87,6 +88,9 @@ const bodies = {
   '{"following":true}': '/api/rooms/KEY/threads/NUMBER/following',
   '{"role":"member"}': '/api/accounts/LOGIN/role',
   '{"all_events":true}': '/api/bots/LOGIN',
+  '{"name":"x","access":"read","rooms":["KEY"]}': '/api/me/tokens',
+  '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"read_messages","arguments":{"room":"KEY"}}}':
+    '/api/mcp',
 };
 const forms = {
   'do=direct&people=NAME': '/-/people',
