@@ -181,6 +181,7 @@ static void on_sent(void *owner, const struct command *command, const struct out
     if (mcp_has_failed(call, outcome)) return;
     mcp_add_room(call, card);
     json_add_u64(&call->result, "number", outcome->number);
+    json_add_bool(&call->result, "in_thread", mcp_number(call, "thread") != 0);
     mcp_add_link(call, card, outcome->number);
     mcp_finish(call);
 }

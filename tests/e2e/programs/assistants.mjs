@@ -87,6 +87,7 @@ for (const pin of [undefined, NEW])
 
     const answer = { room, text: 'Yes', thread: reply, id: '123e4567-e89b-12d3-a456-426614174000' };
     const sent = await assistant.call('send_message', answer);
+    assert.equal(sent.in_thread, true);
     assert.deepEqual(await assistant.call('send_message', answer), sent);
     assert.match(await assistant.refusal('send_message', { ...answer, text: 'No' }), /was used/);
     assert.deepEqual(
