@@ -178,9 +178,12 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     const call = (name, args) => until(name, () => assistant.call(name, args), 30_000, 200);
     const wishes = Array.from({ length: 10 }, (_, i) => ({ room: 'lobby', text: `steeping ${i}`, id: `pot-${i}` }));
     const first = await call('send_message', wishes[0]);
-    const killing = tea.must('pkill -KILL -x livetea; systemctl stop livetea');
+    const killing = tea.run(`node=$(grep -lsx livetea /proc/[0-9]*/comm | cut -d/ -f3)
+      kill -KILL $node
+      while kill -0 $node 2>/dev/null; do sleep 0.02; done
+      systemctl stop livetea`);
     for (const wish of wishes) await call('send_message', wish);
-    await killing;
+    assert.equal((await killing).code, 0, (await killing).out);
     assert.deepEqual(await call('send_message', wishes[0]), first);
     assert.ok(first.link.startsWith(`https://${chat}/lobby/`));
     assert.deepEqual((await call('list_rooms')).rooms.map(({ room }) => room), ['lobby']);
