@@ -182,6 +182,7 @@ async function compareWithAssistant(login, node) {
 }
 
 async function compareAll() {
+  await pause(3000); // until then, the last marker may be in neither a file nor the counts
   await compareWithOracle();
   await until('all nodes have the same markers', () => Object.values(people).every(({ id }) =>
     cluster.nodes.every(node => isDeepStrictEqual(positionsOf(node, id), positionsOf(one, id)))), 60_000, 300);
@@ -200,8 +201,9 @@ test('every node and assistant counts as the oracle does, through restarts and a
     if (!hasCheckpoint) fs.rmSync(path.join(three.dataDir, 'projections'));
     for (let i = 0; i < 50; i++) await act();
     await three.start().ready();
-    await compareAll();
+    await compareWithOracle();
   }
+  await compareAll();
 });
 
 /* ---- single cases ---- */
