@@ -249,12 +249,17 @@ else if (apart(import.meta.url)) describe('the guide', () => {
 
   step('a token brings back a machine that has lost its secret, or its whole disk', async () => {
     const [invite, join] = guide.sections.get('Add a machine'), three = guide.named('tea-3');
+    // A member's name stays taken for a second after its last heartbeat. No person is that quick.
+    const isMissed = async machine => (await status(machine)).members.some(({ name, state }) => name === 'tea-3' && state === 'away');
+    const untilMissed = () => Promise.all(['tea-1', 'tea-2'].map(name => until(`${name} misses tea-3`, () => isMissed(guide.named(name)), 20_000, 200)));
     await three.must('systemctl stop livetea; rm /etc/livetea/secret');
+    await untilMissed();
     await guide.type(invite);
     assert.match(await three.must(`livetea setup --join ${guide.token}`), /All 3 nodes are up/);
 
     await guide.lose([three]);
     await start(3);
+    await untilMissed();
     await guide.type(invite);
     assert.match(await guide.type(join), /All 3 nodes are up/);
     await assertNothingLost(guide.named('tea-3'));
