@@ -83,9 +83,9 @@ const struct tool tool_read_messages = {
     .name = "read_messages",
     .description =
         "Reads the newest 50 messages of a room, a direct conversation or a thread, oldest first. "
-        "A room does not show its threads' replies: if a message has 'replies', pass its number as "
-        "'thread'. 'quotes' is the number of an earlier message in the room. If the result has "
-        "'next', there are more: call again with those arguments.",
+        "A room shows a thread's reply only if its author also sent it to the room. If a message "
+        "has 'replies', pass its number as 'thread'. 'quotes' is the number of an earlier message "
+        "in the room. If the result has 'next', there are more: call again with those arguments.",
     .fields =
         FIELDS({"room", .is_required = true, .help = ROOM_HELP},
                {"thread", .type = FIELD_NUMBER,
