@@ -57,7 +57,7 @@ start() {
     set +a
     case $(said Type) in
     oneshot | forking | '')
-        run_all "$line"
+        run_all "$(said ExecStartPre; echo "$line")"
         [[ $(said Type) == oneshot && $(said RemainAfterExit) != yes ]] || touch "/run/units/$name"
         return
         ;;
