@@ -2,7 +2,8 @@ livetea_layer(cluster
     SOURCES
         formats.c node.c node_state.c status.c
         files/allowance.c files/collect.c files/copies.c files/fetch.c files/files.c
-        files/node_files.c files/peers.c files/pieces.c files/reads.c files/repair.c
+        files/mount.c files/node_files.c files/owner.c files/peers.c files/pieces.c files/reads.c
+        files/repair.c
         gossip/heartbeat.c gossip/marker_sync.c gossip/node_clocks.c gossip/node_heartbeats.c
         gossip/presence.c
         health/node_disk.c health/node_problems.c health/node_reach.c health/node_rivals.c

@@ -4,8 +4,10 @@ set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
     OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 
 install(TARGETS livetea RUNTIME)
-install(PROGRAMS deploy/livetea-restic TYPE BIN)
+install(PROGRAMS deploy/livetea-bucket deploy/livetea-restic TYPE BIN)
 install(FILES deploy/livetea.service deploy/livetea-backup.service deploy/livetea-backup.timer
+    deploy/livetea-bucket.service deploy/livetea-bucket-merge.service
+    deploy/livetea-bucket-move.service deploy/livetea-bucket-move.timer
     deploy/livetea-caddy.service DESTINATION lib/systemd/system)
 install(FILES deploy/livetea.sysusers DESTINATION lib/sysusers.d RENAME livetea.conf)
 install(FILES deploy/livetea.conf deploy/caddy-restart.conf
@@ -14,6 +16,7 @@ install(FILES deploy/livetea.conf deploy/caddy-restart.conf
 # The program has these files built in, so that `livetea setup` needs no package: setup_files.
 file(GLOB built_in CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/deploy
     deploy/livetea* deploy/setup.caddy.in deploy/caddy-restart.conf)
+list(FILTER built_in EXCLUDE REGEX "^livetea-bucket") # setup does not install these
 set(rows "")
 foreach(name ${built_in})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS deploy/${name})
@@ -45,7 +48,8 @@ add_custom_command(
     DEPENDS livetea_manual CHANGELOG.md ${manual}/changelog.Debian VERBATIM)
 add_custom_target(livetea_manuals ALL DEPENDS ${manual}/livetea.1.gz)
 file(CREATE_LINK livetea.1.gz ${manual}/livetea-restic.1.gz SYMBOLIC)
-install(FILES ${manual}/livetea.1.gz ${manual}/livetea-restic.1.gz
+file(CREATE_LINK livetea.1.gz ${manual}/livetea-bucket.1.gz SYMBOLIC)
+install(FILES ${manual}/livetea.1.gz ${manual}/livetea-bucket.1.gz ${manual}/livetea-restic.1.gz
     DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${manual}/livetea.conf.5.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man5)
 install(FILES ${manual}/livetea DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)

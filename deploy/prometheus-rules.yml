@@ -76,6 +76,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has less room than files.min_free, and takes no files"}
+      - alert: LiveTeaFilesAway
+        expr: livetea_files_away == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} cannot use its folder of files: see livetea status"}
       - alert: LiveTeaFilesLost
         expr: livetea_files_lost > 0
         for: 5m

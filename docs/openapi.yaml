@@ -3084,6 +3084,7 @@ components:
               files_mended: {type: integer, nullable: true, description: Damaged pieces that it has replaced}
               backup_lacks_bytes: {type: integer, nullable: true, description: The disk space that it lacks for its next backup; an estimate}
               files_full: {type: boolean, description: Its disk has less room than `files.min_free`}
+              files_away: {type: boolean, description: 'Its folder of files is missing, hangs or takes no files'}
               lacks_files: {type: boolean, description: It has not fetched all files yet}
               problems: {type: array, items: *text, description: 'The checks that fail on its machine: see operations.md'}
               setting_warnings: {type: array, items: *text, description: Its doubtful settings. Private; empty otherwise}

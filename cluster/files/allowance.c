@@ -18,11 +18,13 @@ struct payer {
     UT_hash_handle hh;
 };
 
-bool files_have_room(struct files *files, uint64_t size)
+int files_check_room(struct files *files, uint64_t size)
 {
-    uint64_t free_bytes = file_store_free_bytes(&files->disk), min_free = files->options.min_free;
+    uint64_t free_bytes, min_free = files->options.min_free;
+    files->is_full = false;
+    if (!mount_measure(files, &free_bytes)) return ERR_AWAY;
     files->is_full = free_bytes < min_free + FILE_PIECE;
-    return !files->is_full && free_bytes >= min_free + size;
+    return !files->is_full && free_bytes >= min_free + size ? 0 : ERR_FULL;
 }
 
 uint64_t files_bytes(const struct files *files)
@@ -59,7 +61,7 @@ int allowance_check(struct files *files, const struct file_allowance *allowance,
         log_warn("upload refused", "reason=\"all files together would exceed files.max_total\"");
         return ERR_FULL;
     }
-    return files_have_room(files, size) ? 0 : ERR_FULL;
+    return files_check_room(files, size);
 }
 
 void allowance_take(struct files *files, const struct file_allowance *allowance, uint64_t size)

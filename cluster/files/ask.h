@@ -10,7 +10,9 @@ struct ask {
 
     /* ---- the result ---- */
     bool is_done;
-    int status; /* 0, ERR_NOT_FOUND if no member has it, or ERR_NO_LEADER if one did not say */
+    /* 0, ERR_NOT_FOUND if no member has it, ERR_NO_LEADER if one did not say, or ERR_AWAY if this
+     * node cannot tell whether it has it */
+    int status;
     bool needs_absent; /* ERR_NO_LEADER, although all members that are up have answered */
     struct file_piece piece;
 

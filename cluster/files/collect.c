@@ -7,7 +7,10 @@
  *
  * The last rule cannot race with sending, because the chat rejects the command from then on
  * (chat/files.h). It spares files that are older than the history: an operator may have given the
- * directory to the wrong cluster.
+ * directory to the wrong cluster. Nothing goes from a folder that is not this node's (owner.c).
+ *
+ * The disk may hang. So no read transaction is open meanwhile: it would keep the history from
+ * reusing its pages, and from being wiped.
  */
 #include <stdlib.h>
 
@@ -47,33 +50,48 @@ static bool is_upload_fresh(const struct files *files, int64_t written_ms)
            llabs(trusted_date_now(files->view.date) - written_ms) < UPLOAD_IDLE_MS;
 }
 
-static bool is_needed(const struct pass *pass, const struct stored_file *file)
+enum fate { STAYS, GOES, GOES_WITH_UPLOAD };
+
+/* Needs a read transaction. */
+static enum fate fate_of_sent(const struct pass *pass, const struct file_ref *file)
 {
     struct event_reader *reader = pass->files->reader;
     struct event event;
     uint64_t number;
-    if (!file->ref.is_sent) return is_upload_fresh(pass->files, file->written_ms);
-    int64_t began_ms = file_id_time(&file->ref.id);
-    int rv = event_reader_command(reader, &file->ref.command, &number);
+    int64_t began_ms = file_id_time(&file->id);
+    int rv = event_reader_command(reader, &file->command, &number);
     if (rv == ERR_NOT_FOUND)
-        return pass->last_ms <= began_ms + FILE_SEND_MAX_MS || began_ms < pass->first_ms;
-    if (rv != 0 || event_reader_get(reader, number, &event, NULL) != 0) return true;
-    if (awaits_copy(&event)) return true;
-    if (lists(&event, &file->ref) && !event_reader_hides(reader, &event)) return true;
+        return pass->last_ms <= began_ms + FILE_SEND_MAX_MS || began_ms < pass->first_ms ? STAYS
+                                                                                         : GOES;
+    if (rv != 0 || event_reader_get(reader, number, &event, NULL) != 0) return STAYS;
+    if (awaits_copy(&event)) return STAYS;
+    if (lists(&event, file) && !event_reader_hides(reader, &event)) return STAYS;
     /* A node that was away during the removal still has the upload, too. */
-    if (event.is_erased || event_reader_hides(reader, &event))
-        file_store_remove(&pass->files->disk, &(struct file_ref){.id = file->ref.id});
-    return false;
+    return event.is_erased || event_reader_hides(reader, &event) ? GOES_WITH_UPLOAD : GOES;
+}
+
+static enum fate fate_of(const struct pass *pass, const struct stored_file *file)
+{
+    struct files *files = pass->files;
+    if (files->view.is_rejoining || !files->ownership.is_ours) return STAYS;
+    if (!file->ref.is_sent) return is_upload_fresh(files, file->written_ms) ? STAYS : GOES;
+    if (event_reader_begin(files->reader, NULL) != 0) return STAYS;
+    enum fate fate = fate_of_sent(pass, &file->ref);
+    event_reader_end(files->reader);
+    return fate;
 }
 
 static void on_file(void *owner, const struct stored_file *file)
 {
     struct pass *pass = owner;
+    const struct file_store *disk = &pass->files->disk;
+    enum fate fate = fate_of(pass, file);
     pass->count++;
-    if (pass->files->view.is_rejoining || is_needed(pass, file))
+    if (fate == GOES_WITH_UPLOAD) file_store_remove(disk, &(struct file_ref){.id = file->ref.id});
+    if (fate == STAYS)
         pass->bytes += file->ref.size;
     else
-        file_store_remove(&pass->files->disk, &file->ref);
+        file_store_remove(disk, &file->ref);
 }
 
 static bool is_due(const struct files *files, uint64_t stored, uint64_t now_ms)
@@ -81,7 +99,8 @@ static bool is_due(const struct files *files, uint64_t stored, uint64_t now_ms)
     const struct collection *collection = &files->collection;
     uint64_t erasure = files->view.last_erasure, paused_ms = now_ms - collection->ended_ms;
     bool has_erased = erasure > collection->number && stored > collection->number;
-    return paused_ms >= (has_erased ? PASS_PAUSE_MS : PASS_EVERY_MS);
+    bool may_delete_now = collection->has_spared && files->ownership.is_ours;
+    return paused_ms >= (has_erased || may_delete_now ? PASS_PAUSE_MS : PASS_EVERY_MS);
 }
 
 void collect_tick(struct files *files, uint64_t now_ms)
@@ -91,20 +110,28 @@ void collect_tick(struct files *files, uint64_t now_ms)
     struct event_meta meta;
     struct event first;
     if (files->view.id == 0) return; /* the first view brings the trusted date */
+    if (mount_hides_files(&files->mount.report)) {
+        collection->bucket = 0; /* the pass may have seen empty folders */
+        return;
+    }
     if (event_reader_begin(files->reader, &meta) != 0) return;
     if (collection->bucket == FILE_BUCKETS && is_due(files, meta.number, now_ms))
         collection->bucket = 0;
-    if (collection->bucket == 0) collection->number = meta.number;
+    if (collection->bucket == 0) *collection = (struct collection){.number = meta.number};
     if (collection->bucket < FILE_BUCKETS &&
         event_reader_get(files->reader, 1, &first, NULL) == 0) {
         pass.first_ms = first.at_ms;
         pass.last_ms = meta.at_ms + set_backs_total_ms(event_reader_set_backs(files->reader));
     }
-    for (; collection->bucket < FILE_BUCKETS && pass.count < TICK_FILES; collection->bucket++) {
+    event_reader_end(files->reader);
+    for (bool is_enough = false; collection->bucket < FILE_BUCKETS && !is_enough;
+         collection->bucket++) {
         pass.bytes = 0;
         if (file_store_list(&files->disk, collection->bucket, on_file, &pass) == 0)
             files->bytes[collection->bucket] = pass.bytes;
         collection->ended_ms = now_ms;
+        collection->has_spared |= !files->ownership.is_ours;
+        /* Requests wait meanwhile, and each folder may take a round trip to a server. */
+        is_enough = pass.count >= TICK_FILES || clock_ms() - now_ms > FILES_TICK_MS;
     }
-    event_reader_end(files->reader);
 }

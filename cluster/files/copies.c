@@ -67,7 +67,8 @@ static int admit(struct files *files, const struct file_request *request)
 {
     struct upload_state state;
     int rv = allowance_check(files, &request->allowance, request->bytes->len);
-    bool is_repeat = rv != 0 && file_store_upload(&files->disk, &request->file.id, &state) == 0 &&
+    bool is_repeat = rv != 0 && rv != ERR_AWAY &&
+                     file_store_upload(&files->disk, &request->file.id, &state) == 0 &&
                      request->offset / FILE_PIECE < state.pieces;
     return is_repeat ? 0 : rv;
 }
@@ -78,6 +79,7 @@ void copies_append(struct files *files, struct file_request *request)
         .id = request->file.id, .offset = request->offset, .piece = shared_slice(request->bytes)};
     int rv = admit(files, request);
     if (rv == 0) rv = file_store_append(&files->disk, &append);
+    if (rv == ERR_IO) mount_doubt(files);
     request->file = (struct file_ref){
         .id = append.id, .size = append.state.size, .digest = append.state.digest};
     if (append.is_new) {
@@ -132,6 +134,7 @@ static int judge(const struct files *files, const struct file_request *request, 
         const struct files_member *member = &files->view.members[i];
         int answer = answer_of(request, member->id);
         if (!member->is_voter) continue;
+        if (answer == NO_ANSWER && member->is_stalled) answer = ERR_AWAY;
         voters++;
         held += answer == 0;
         hoped += answer == NO_ANSWER && (member->is_up || waited_ms < AWAY_MS);
@@ -140,7 +143,7 @@ static int judge(const struct files *files, const struct file_request *request, 
     if (2 * held > voters) return 0;
     if (waited_ms > (request->file.is_sent ? SECURE_MAX_MS : APPEND_MAX_MS)) return ERR_NO_LEADER;
     if (2 * (held + hoped) > voters || (voters == 0 && waited_ms < AWAY_MS)) return NO_ANSWER;
-    if (failure == ERR_FULL || failure == ERR_IO) return failure;
+    if (failure == ERR_FULL || failure == ERR_IO || failure == ERR_AWAY) return failure;
     /* If somebody has the file, the others have only failed to reach it. */
     if (held > 0 || !request->file.is_sent || !copies_have_majority(files)) return ERR_NO_LEADER;
     return hoped > 0 ? NO_ANSWER : ERR_NOT_FOUND;

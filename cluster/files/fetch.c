@@ -79,7 +79,8 @@ static int take_piece(struct files *files, struct fetch *fetch, struct ask *ask)
         return ask->file.is_sent == fetch->file.is_sent ? ask->status : begin(files, fetch);
     struct file_append append = {
         .id = fetch->file.id, .offset = ask->offset, .piece = shared_slice(ask->piece.bytes)};
-    int rv = files_have_room(files, 0) ? file_store_append(&files->disk, &append) : ERR_FULL;
+    int rv = files_check_room(files, 0);
+    if (rv == 0) rv = file_store_append(&files->disk, &append);
     if (append.is_new) files->bytes[file_bucket(&append.id)] += append.piece.len;
     pieces_drop(files, ask);
     fetch->have++;
@@ -88,9 +89,21 @@ static int take_piece(struct files *files, struct fetch *fetch, struct ask *ask)
     return rv == 0 ? RUNNING : rv;
 }
 
+static int ask_next(struct files *files, struct fetch *fetch)
+{
+    int rv = files_check_room(files, 0);
+    if (rv != 0) return rv;
+    struct ask *ask = &fetch->asks[fetch->asked % WINDOW];
+    *ask = (struct ask){
+        .file = fetch->file, .offset = fetch->asked++ * FILE_PIECE, .first = fetch->source};
+    pieces_ask(files, ask);
+    return RUNNING;
+}
+
 static int advance(struct files *files, struct fetch *fetch)
 {
     uint64_t pieces = file_pieces(fetch->file.size);
+    if (mount_hides_files(&files->mount.report)) return ERR_AWAY;
     int rv = fetch->has_begun ? RUNNING : begin(files, fetch);
     while (rv == RUNNING) {
         struct ask *oldest = &fetch->asks[fetch->have % WINDOW];
@@ -101,13 +114,8 @@ static int advance(struct files *files, struct fetch *fetch)
             rv = take_piece(files, fetch, oldest);
         } else if (fetch->asked == pieces || fetch->asked == fetch->have + WINDOW) {
             break;
-        } else if (!files_have_room(files, 0)) {
-            rv = ERR_FULL;
         } else {
-            struct ask *ask = &fetch->asks[fetch->asked % WINDOW];
-            *ask = (struct ask){
-                .file = fetch->file, .offset = fetch->asked++ * FILE_PIECE, .first = fetch->source};
-            pieces_ask(files, ask);
+            rv = ask_next(files, fetch);
         }
     }
     return rv;

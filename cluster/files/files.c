@@ -12,8 +12,8 @@ enum {
     FORGET_EVERY_MS = 60 * 1000
 };
 
-/* The results in RPC_FILE_HELD. Append new ones. */
-static const int held_results[] = {0, ERR_NOT_FOUND, ERR_NO_LEADER, ERR_FULL, ERR_IO};
+/* The results in RPC_FILE_HELD. Append new ones. Any other place means ERR_IO. */
+static const int held_results[] = {0, ERR_NOT_FOUND, ERR_NO_LEADER, ERR_FULL, ERR_IO, ERR_AWAY};
 enum { HELD_RESULTS = sizeof held_results / sizeof *held_results };
 
 /* ---- frames ---- */
@@ -67,22 +67,25 @@ static void on_link(void *owner, uint64_t peer)
 static void report(struct files *files, const struct fetched *result)
 {
     uint8_t place = 0;
-    while (place < HELD_RESULTS - 1 && held_results[place] != result->status)
+    while (place < HELD_RESULTS && held_results[place] != result->status)
         place++;
+    if (result->status == ERR_IO) mount_doubt(files);
     wire_put_u8(files_frame(files, &result->file), place);
     files_tell_all(files, RPC_FILE_HELD);
     copies_hear(files, files->view.id, result);
     repair_hear(files, result);
 }
 
-static void tell_status(struct files *files)
+static void tell_status(struct files *files, bool is_due)
 {
     const struct files_status *told = &files->told;
-    if (files->is_full) (void)files_have_room(files, 0);
+    if (files->is_full) (void)files_check_room(files, 0);
     struct files_status status = {
         .bytes = files_bytes(files), .mended = files->mended, .is_full = files->is_full};
     repair_status(files, &status);
-    if (status.lacks_from == told->lacks_from && status.newest == told->newest &&
+    mount_status(files, &status.mount);
+    if (!is_due && status.mount.state == told->mount.state &&
+        status.lacks_from == told->lacks_from && status.newest == told->newest &&
         status.bytes == told->bytes && status.lost == told->lost && status.mended == told->mended &&
         status.is_full == told->is_full && status.awaits_from == told->awaits_from)
         return;
@@ -123,6 +126,7 @@ static void on_timer(uv_timer_t *timer)
     struct files *files = timer->data;
     struct fetched result;
     files->is_due = false;
+    if (mount_tick(files, clock_ms())) tell_status(files, true);
     while (fetch_step(files, &result))
         report(files, &result);
     uint64_t now_ms = clock_ms();
@@ -135,9 +139,10 @@ static void on_timer(uv_timer_t *timer)
         allowance_forget(files, now_ms);
     files->ticked_ms = now_ms;
     try_again(files);
+    owner_tick(files, now_ms);
     collect_tick(files, now_ms);
     repair_audit_tick(files, now_ms);
-    tell_status(files);
+    tell_status(files, false);
 }
 
 /* ---- calls from the owner ---- */
@@ -205,6 +210,7 @@ int files_start(struct files **out, const struct files_options *options, struct 
     struct files *files = *out = mem_new(sizeof *files);
     files->options = *options;
     files->reader = reader;
+    files->mount.lock_fd = -1;
     file_store_init(&files->disk, options->dir);
     buf_init(&files->scratch, FRAME_MAX);
     /* Answers to an earlier run of this node may still arrive. */
@@ -225,6 +231,7 @@ static void on_timer_closed(uv_handle_t *handle)
     void (*on_stopped)(void *) = files->on_stopped;
     void *owner = files->stopped_owner;
     allowance_forget(files, UINT64_MAX);
+    mount_close(files);
     event_reader_close(files->reader);
     buf_close(&files->scratch);
     mem_free(files->repair.troubles);

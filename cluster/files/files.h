@@ -13,6 +13,8 @@
  *             then it reads them from other nodes. It does the same with a damaged piece, and
  *             mends it (reads.c).
  *   collect   Each node deletes the files that its history no longer needs (collect.c).
+ *   mount     A node whose folder is out of reach stores nothing, and calls no file lost (mount.c).
+ *             It deletes nothing in a folder that another node owns (owner.c).
  *
  * It has links of its own, of kind LINK_FILES, and blocks while it uses the disk. So it needs a
  * loop of its own (node/files_thread.h). All functions are for that loop.
@@ -24,16 +26,21 @@
 #include "cluster/files/view.h"
 #include "store/event_store.h"
 
+enum { FILES_LOOK_MS = 2000 };
+
 struct files;
 struct link;
 
 struct files_options {
     uv_loop_t *loop;
     const char *dir;
+    const char *mount_check; /* as in the settings, or NULL; must outlive it */
+    bool is_outside;         /* of the data directory, so another node may be given the same one */
     struct event_store *store;
-    struct slice secret;                                               /* must outlive it */
-    uint64_t max_total, min_free;                                      /* as in the settings */
-    void (*on_status)(void *owner, const struct files_status *status); /* when it has changed */
+    struct slice secret;          /* must outlive it */
+    uint64_t max_total, min_free; /* as in the settings */
+    /* Called when it has changed, and at least every FILES_LOOK_MS, as a sign of life. */
+    void (*on_status)(void *owner, const struct files_status *status);
     void *owner;
 };
 
@@ -51,7 +58,7 @@ void files_accept(struct files *files, uint64_t id, struct link *link);
 /* ---- requests ----
  *
  * Each may also end with ERR_CLOSED or ERR_IO. ERR_NO_LEADER means that too few nodes answer, after
- * a wait of a few seconds. */
+ * a wait of a few seconds. ERR_AWAY means that a folder has failed, here or on too many nodes. */
 
 enum file_task {
     /* Would `file.size` more bytes be taken now? Uses `allowance`, but counts nothing. ERR_DENIED:

@@ -44,6 +44,21 @@ struct collection { /* only collect.c changes it */
     size_t bucket;  /* the next one; FILE_BUCKETS between two passes */
     uint64_t ended_ms;
     uint64_t number; /* of the last stored event when the pass began */
+    bool has_spared; /* the pass could not delete, because the folder was not known to be ours */
+};
+
+struct mount { /* only mount.c changes it */
+    struct mount_report report;
+    int lock_fd; /* -1: none */
+    bool wants_probe;
+    uint64_t next_ms;
+};
+
+struct ownership {   /* only owner.c changes it */
+    bool is_ours;    /* this node may delete in the folder */
+    bool is_foreign; /* OWNER shows that it is another's. Neither is set while that is open */
+    uint64_t newest; /* repair.newest when OWNER was last read */
+    uint64_t next_ms;
 };
 
 struct files {
@@ -76,6 +91,8 @@ struct files {
     struct repair repair;
     struct audit audit;
     struct collection collection;
+    struct mount mount;
+    struct ownership ownership;
 };
 
 /* ---- peers.c ---- */
@@ -92,10 +109,25 @@ struct file_ref files_read_ref(struct wire *wire);
 /* Sends files->scratch to all other members. */
 void files_tell_all(struct files *files, enum rpc_type type);
 
+/* ---- mount.c, owner.c ---- */
+
+/* Looks at the folder if that is due, and then returns true. */
+bool mount_tick(struct files *files, uint64_t now_ms);
+/* Returns false if the folder takes no files. */
+bool mount_measure(struct files *files, uint64_t *free_bytes);
+/* Call it before taking a sent file for missing or damaged. Returns false if the mount may be the
+ * cause. */
+bool mount_confirm(struct files *files);
+/* A write has failed, so the next look includes the probe. */
+void mount_doubt(struct files *files);
+void mount_status(const struct files *files, struct mount_report *report);
+void mount_close(struct files *files);
+void owner_tick(struct files *files, uint64_t now_ms);
+
 /* ---- allowance.c ---- */
 
-/* Sets and returns !files->is_full. */
-bool files_have_room(struct files *files, uint64_t size);
+/* Call it before each write. Sets files->is_full. Returns 0, ERR_FULL or ERR_AWAY. */
+int files_check_room(struct files *files, uint64_t size);
 uint64_t files_bytes(const struct files *files);
 /* As FILE_ADMIT, without ERR_NO_LEADER. */
 int allowance_check(struct files *files, const struct file_allowance *allowance, uint64_t size);
@@ -119,7 +151,7 @@ int pieces_on_piece(struct files *files, const struct rpc_frame *frame);
 
 struct fetched {
     struct file_ref file;
-    int status;        /* 0, ERR_FULL, ERR_IO, or that of an ask */
+    int status;        /* 0, ERR_FULL, ERR_IO, ERR_AWAY, or that of an ask */
     bool needs_absent; /* as in struct ask */
 };
 

@@ -25,8 +25,8 @@ void files_wake(struct files *files)
 bool files_reach(const struct files *files, const struct files_member *member)
 {
     struct mesh_peer_status link;
-    return member->is_up && mesh_peer_status(files->links, member->id, &link) && link.is_up &&
-           link.is_heard;
+    return member->is_up && !member->is_stalled &&
+           mesh_peer_status(files->links, member->id, &link) && link.is_up && link.is_heard;
 }
 
 bool files_try_later(struct files *files, struct file_request *request)

@@ -97,6 +97,12 @@ static void send_ask(struct files *files, struct ask *ask, uint64_t peer, uint64
         give_up_peer(ask);
 }
 
+static int why_not_found(struct files *files, const struct ask *ask)
+{
+    if (ask->is_unsure) return ERR_NO_LEADER;
+    return mount_confirm(files) ? ERR_NOT_FOUND : ERR_AWAY;
+}
+
 void pieces_step(struct files *files, uint64_t now_ms)
 {
     struct ask *ask, *next;
@@ -106,7 +112,7 @@ void pieces_step(struct files *files, uint64_t now_ms)
         if (ask->peer != 0) continue;
         const struct files_member *member = choose(files, ask);
         if (member == NULL)
-            end(files, ask, ask->is_unsure ? ERR_NO_LEADER : ERR_NOT_FOUND);
+            end(files, ask, why_not_found(files, ask));
         else if (count_asks(files, member->id) < ASKS_PER_PEER_MAX)
             send_ask(files, ask, member->id, now_ms);
     }
@@ -127,6 +133,7 @@ int pieces_on_ask(struct files *files, const struct rpc_frame *frame)
     struct file_piece piece = {.bytes = NULL};
     if (wire.failed || offset % FILE_PIECE != 0 || offset > FILE_SIZE_MAX) return ERR_FORMAT;
     int rv = file_store_read(&files->disk, &file, offset, &piece);
+    if (rv != 0 && !mount_confirm(files)) rv = ERR_IO;
     uint8_t head[1 + sizeof piece.digest] = {rv == ERR_IO ? PIECE_UNKNOWN : PIECE_MISSING};
     if (rv == 0) head[0] = PIECE_FOUND;
     memcpy(head + 1, &piece.digest, sizeof piece.digest);

@@ -22,9 +22,11 @@ void reads_begin(struct files *files, struct file_request *request)
         file_request_end(request, 0);
         return;
     }
-    bool is_sent = request->file.is_sent;
-    request->is_damaged = is_sent && rv == ERR_DATA && file_store_has(&files->disk, &request->file);
-    if (is_sent && !request->is_damaged) (void)fetch_want(files, &request->file, 0);
+    /* A failing mount may hide a file, or break off its read. */
+    bool needs_repair = request->file.is_sent && mount_confirm(files);
+    request->is_damaged =
+        needs_repair && rv == ERR_DATA && file_store_has(&files->disk, &request->file);
+    if (needs_repair && !request->is_damaged) (void)fetch_want(files, &request->file, 0);
     request->ask = (struct ask){.file = request->file, .offset = request->offset};
     pieces_ask(files, &request->ask);
     DL_APPEND(files->reads, request);
@@ -53,6 +55,7 @@ void reads_step(struct files *files,
         DL_DELETE(files->reads, request);
         if (request->ask.status == ERR_NO_LEADER && files_try_later(files, request)) continue;
         if (request->file.is_sent && !files->is_stopping &&
+            !mount_hides_files(&files->mount.report) &&
             !(request->is_damaged ? mend(files, request) : request->ask.status == 0))
             on_trouble(files, request);
         take(request, &request->ask.piece);

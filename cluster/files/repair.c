@@ -172,10 +172,12 @@ void repair_hear(struct files *files, const struct fetched *result)
 static void look_for_wanted(struct files *files)
 {
     struct repair *repair = &files->repair;
+    bool is_here = file_store_has(&files->disk, &repair->wanted);
     /* An earlier process may have ended before it synced the name. Then a fetch only does that. */
-    if (files->disk.is_synced[file_bucket(&repair->wanted.id)] &&
-        file_store_has(&files->disk, &repair->wanted))
+    if (is_here && files->disk.is_synced[file_bucket(&repair->wanted.id)])
         settle(files, 0);
+    else if (!is_here && !mount_confirm(files))
+        settle(files, ERR_AWAY);
     else if (fetch_want(files, &repair->wanted, 0))
         repair->is_fetching = true;
     else
@@ -249,6 +251,7 @@ void repair_step(struct files *files, uint64_t now_ms)
     struct repair *repair = &files->repair;
     if (files->view.members_count == 0) return;
     for (size_t i = 0; i < STEP_FILES && !repair->is_fetching && !repair->is_reading; i++) {
+        if (mount_hides_files(&files->mount.report)) return;
         if (repair->is_retrying) {
             retry_next(files, now_ms);
             if (repair->read.on_done != NULL) break; /* one piece in a step */
@@ -310,7 +313,8 @@ void repair_audit_tick(struct files *files, uint64_t now_ms)
     struct audit *audit = &files->audit;
     struct file_request *read = &audit->read;
     if (audit->next_ms == 0) audit->next_ms = now_ms + AUDIT_FIRST_MS;
-    if (now_ms < audit->next_ms || audit->is_reading) return;
+    if (now_ms < audit->next_ms || audit->is_reading || mount_hides_files(&files->mount.report))
+        return;
     for (size_t i = 0; i < STEP_FILES && !audit->has_file; i++) {
         *read = (struct file_request){.task = FILE_READ, .on_done = on_audited};
         enum found found = find(files, &audit->walk, STEP_EVENTS, &read->file);

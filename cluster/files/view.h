@@ -5,6 +5,29 @@
 #include "cluster/members/peers.h"
 #include "store/trusted_date.h"
 
+enum mount_state { /* in heartbeats, so append new ones */
+                   MOUNT_USABLE,
+                   MOUNT_FOREIGN, /* usable, but another node owns the folder, so this one deletes nothing */
+                   MOUNT_BROKEN, /* it can be read, but takes no files */
+                   MOUNT_AWAY,   /* the node cannot tell which files it has */
+                   MOUNT_STALLED /* the files thread is stuck; only the domain thread can report this */
+};
+
+struct mount_report { /* about the folder of a node's files (mount.c) */
+    uint8_t state;    /* an enum mount_state */
+    char text[400];   /* continues the node's name: "cannot store files: ..."; empty if usable */
+};
+
+static inline bool mount_has_failed(const struct mount_report *report)
+{
+    return report->state >= MOUNT_BROKEN;
+}
+
+static inline bool mount_hides_files(const struct mount_report *report)
+{
+    return report->state >= MOUNT_AWAY;
+}
+
 struct files_view { /* compared with memcmp, so its padding is zeros */
     uint64_t id;
     char self[SELF_SIZE]; /* name=host:port */
@@ -18,6 +41,7 @@ struct files_view { /* compared with memcmp, so its padding is zeros */
         uint64_t id;
         char self[SELF_SIZE];
         bool is_voter, is_up;
+        bool is_stalled; /* it is up, but will not answer */
     } members[MEMBERS_MAX];
 };
 
@@ -29,4 +53,5 @@ struct files_status {
     uint64_t lost;        /* files that no member has */
     uint64_t mended;      /* damaged pieces that it has fetched again since it started */
     bool is_full;         /* it takes no more files */
+    struct mount_report mount;
 };

@@ -385,6 +385,11 @@ void node_compare_peers(const struct node *node)
 
 /* ---- the view for change.h ---- */
 
+static bool cannot_give_files(const struct files_status *files, uint64_t newest)
+{
+    return files_status_lacks(files, newest) || (newest != 0 && mount_hides_files(&files->mount));
+}
+
 static void view_member(const struct node *node, const struct raft_server *server,
                         struct change_member *member)
 {
@@ -398,7 +403,7 @@ static void view_member(const struct node *node, const struct raft_server *serve
     member->is_outdated = reads != 0 && reads < node->options.dir->format;
     uint64_t with_files = node_files_newest(node);
     if (server->id == node->id) {
-        member->lacks_files = files_status_lacks(&node->files.own, with_files);
+        member->lacks_files = cannot_give_files(&node->files.own, with_files);
         member->is_catching_up = node->guard.has_gap;
         member->is_healthy = !guard_is_unfit(&node->guard);
         return;
@@ -406,7 +411,7 @@ static void view_member(const struct node *node, const struct raft_server *serve
     const struct neighbour *neighbour = heartbeats_know(&node->heartbeats, server->id);
     member->lacks_files = with_files != 0;
     if (neighbour == NULL || !neighbour->is_known) return;
-    member->lacks_files = files_status_lacks(&neighbour->last.files, with_files);
+    member->lacks_files = cannot_give_files(&neighbour->last.files, with_files);
     uint64_t mine = node->options.chat->number, theirs = neighbour->last.number;
     member->is_catching_up = (neighbour->last.flags & HEARTBEAT_CATCHING_UP) != 0;
     bool is_full = (neighbour->last.flags & HEARTBEAT_DISK_FULL) != 0;

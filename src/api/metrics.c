@@ -220,6 +220,8 @@ static void add_files(struct writer *out, const struct cluster_status *cluster)
     gauge(out, "livetea_files_lost", self.files_lost, "Files that no member has.");
     gauge(out, "livetea_files_full", self.is_files_full,
           "1 if the disk has less room than files.min_free.");
+    gauge(out, "livetea_files_away", mount_has_failed(&self.mount),
+          "1 if the folder of files is missing, hangs or takes no files.");
     gauge(out, "livetea_files_lacking", self.lacks_files,
           "1 if this node has not fetched all files yet.");
     counter(out, "livetea_files_mended_total", self.files_mended,

@@ -258,6 +258,7 @@ static void add_member(struct buf *out, const struct cluster_status *cluster,
     json_add_bool(out, "map_full", member->is_map_full);
     json_add_bool(out, "lacks_files", member->lacks_files);
     json_add_bool(out, "files_full", member->is_files_full);
+    json_add_bool(out, "files_away", mount_has_failed(&member->mount));
     json_add_bool(out, "other_history", member->has_other_history);
     json_add_bool(out, "other_cluster", member->is_elsewhere);
     json_open_array(out, "problems");

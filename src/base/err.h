@@ -20,7 +20,8 @@
     X(ERR_DENIED, -11, "not allowed")                \
     X(ERR_NO_LEADER, -12, "no leader")               \
     X(ERR_FULL, -13, "full")                         \
-    X(ERR_UNREADABLE, -14, "an event is damaged")
+    X(ERR_UNREADABLE, -14, "an event is damaged")    \
+    X(ERR_AWAY, -15, "the folder cannot be used")
 
 #define ERR_ENUM(name, value, words) name = (value),
 enum err { ERR_TABLE(ERR_ENUM) ERR_LAST = 0 };

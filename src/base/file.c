@@ -36,6 +36,18 @@ int file_read(int fd, char *into, size_t size, size_t *len)
     return 0;
 }
 
+int file_try_read(const char *path)
+{
+    char byte;
+    size_t len;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) return -1;
+    int rv = file_read(fd, &byte, 1, &len), error = errno;
+    close(fd);
+    errno = error;
+    return rv == 0 || error == EISDIR ? 0 : -1;
+}
+
 int file_load(const char *path, struct buf *out, struct errmsg *errmsg)
 {
     char block[4096];

@@ -15,6 +15,10 @@ int file_write(int fd, struct slice bytes);
 /* Reads up to `size` bytes, fewer only at the end of the file. Returns 0, or -1 with errno. */
 int file_read(int fd, char *into, size_t size, size_t *len);
 
+/* Reads the first byte, if there is one. A mount may still know a file's name when its server is
+ * gone. A directory passes. Returns 0, or -1 with errno. */
+int file_try_read(const char *path);
+
 /* Appends a whole file. Returns 0, ERR_NOT_FOUND, ERR_TOO_LARGE if it does not fit, or ERR_IO. */
 int file_load(const char *path, struct buf *out, struct errmsg *errmsg);
 

@@ -143,7 +143,10 @@
     X(CHAT_EMOJI_NOT_YOURS, 403, "forbidden",                                                      \
       N_("Only the person who added an emoji, or an administrator, can remove it."))               \
     X(CHAT_NOT_STREAMING, 409, "not_streaming", "This message is finished, or was not streamed.")  \
-    X(CHAT_TOKENS_FULL, 409, "too_many_tokens", N_("You have 20 named tokens. Revoke one first."))
+    X(CHAT_TOKENS_FULL, 409, "too_many_tokens", N_("You have 20 named tokens. Revoke one first.")) \
+    X(CHAT_FILES_AWAY, 503, "file_away",                                                           \
+      N_("The server cannot store files at the moment. Try again later, or tell an "               \
+         "administrator."))
 
 #define CHAT_REJECTION_ENUM(name, ...) name,
 enum chat_rejection { CHAT_REJECTION_TABLE(CHAT_REJECTION_ENUM) };

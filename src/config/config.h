@@ -119,10 +119,11 @@ struct config {
         struct restrictions restrictions;
     } chat;
     struct {
-        char dir[CONFIG_PATH_MAX + 1];      /* empty: in node.data_dir; use config_files_dir */
-        uint64_t max_size;                  /* bytes, like all others; 0 = no uploads */
-        uint64_t per_day, stranger_per_day; /* of one sender */
-        uint64_t max_total;                 /* 0 = no limit */
+        char dir[CONFIG_PATH_MAX + 1];         /* empty: in node.data_dir; use config_files_dir */
+        char mount_check[CONFIG_PATH_MAX + 1]; /* empty: none */
+        uint64_t max_size;                     /* bytes, like all others; 0 = no uploads */
+        uint64_t per_day, stranger_per_day;    /* of one sender */
+        uint64_t max_total;                    /* 0 = no limit */
         uint64_t min_free;
     } files;
     struct {

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/reserve.h"
+#include "config/files_mount.h"
 #include "config/settings.h"
 
 enum { ERRORS_MAX = 4096 };
@@ -18,6 +19,7 @@ static void keep(const struct config *config)
     bool is_set = config_source_of(config, "files.min_free") != CONFIG_DEFAULT;
     uint64_t bytes = config->files.min_free;
     reserve_keep_for_history(data, is_set ? bytes : reserve_scaled(data, bytes));
+    if (!files_mount_answers(config)) return;
     reserve_keep(
         (struct reserve){reserve_disk_of(dir), is_set ? bytes : reserve_scaled(dir, bytes)});
 }

@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "base/platform.h"
 #include "base/reserve.h"
+#include "config/files_mount.h"
 #include "node/loop.h"
 #include "node/worker/web_thread.h"
 
@@ -13,6 +14,7 @@ struct files_thread {
     uv_loop_t loop;
     struct mailbox mailbox, *domain;
     struct files *files; /* NULL after MSG_QUIET */
+    char mount_check[CONFIG_PATH_MAX + 1];
 };
 
 static void on_done(struct file_request *request)
@@ -90,7 +92,9 @@ int files_thread_check_dir(const struct config *config, bool is_restored, struct
     const char *dir = config->files.dir;
     struct errmsg advice;
     snprintf(inside, sizeof inside, "%s/files", config->node.data_dir);
-    if (dir[0] == '\0' || !has_sent_files(inside) || has_sent_files(dir)) return 0;
+    if (dir[0] == '\0' || !has_sent_files(inside) || !files_mount_answers(config) ||
+        has_sent_files(dir))
+        return 0;
     /* An existing folder may be a mount point, which mv cannot replace. */
     bool exists = access(dir, F_OK) == 0;
     errmsg_set(&advice,
@@ -103,6 +107,14 @@ int files_thread_check_dir(const struct config *config, bool is_restored, struct
     return 0;
 }
 
+/* A wrong files.dir ends the start. The thread takes the lock itself, also after each new mount. */
+static int try_lock(const char *dir, struct errmsg *errmsg)
+{
+    int fd, rv = file_store_lock(dir, &fd, errmsg);
+    if (rv == 0) close(fd);
+    return rv;
+}
+
 int files_thread_start(struct files_thread **out, const struct files_thread_options *options,
                        struct errmsg *errmsg)
 {
@@ -111,17 +123,22 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
     struct files_thread *thread = *out = mem_new(sizeof *thread);
     struct files_options files = {.loop = &thread->loop,
                                   .dir = config_files_dir(config, dir),
+                                  .is_outside = config->files.dir[0] != '\0',
                                   .store = options->store,
                                   .secret = options->secret,
                                   .max_total = config->files.max_total,
                                   .on_status = on_status,
                                   .owner = thread};
-    files.min_free = reserve_on(files.dir);
+    bool answers = files_mount_answers(config);
+    files.min_free = answers ? reserve_on(files.dir) : 0;
+    if (files.min_free == 0) files.min_free = config->files.min_free; /* its disk is unknown */
+    memcpy(thread->mount_check, config->files.mount_check, sizeof thread->mount_check);
+    if (thread->mount_check[0] != '\0') files.mount_check = thread->mount_check;
     thread->domain = options->domain;
     uv_loop_init(&thread->loop);
     mailbox_init(&thread->mailbox, &thread->loop, on_msg, thread);
     /* The data directory has a lock already. */
-    int rv = config->files.dir[0] == '\0' ? 0 : file_store_lock(files.dir, errmsg);
+    int rv = files.is_outside && answers ? try_lock(files.dir, errmsg) : 0;
     if (rv == 0) rv = files_start(&thread->files, &files, errmsg);
     if (rv != 0) return rv;
     return loop_start(&thread->thread, &thread->loop, LOOP_BACKGROUND, "files", errmsg);

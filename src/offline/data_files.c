@@ -4,8 +4,10 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -13,6 +15,7 @@
 #include "base/platform.h"
 #include "base/reserve.h"
 #include "cli/file_words.h"
+#include "config/files_mount.h"
 #include "config/settings.h"
 #include "offline/fresh_dir.h"
 #include "offline/progress.h"
@@ -46,8 +49,11 @@ static void find_own(struct data_files *files, const char *named)
     LOCAL_BUF(ignored, WORDS_MAX); /* errors in other settings do not matter here */
     (void)config_load(config, &(struct config_input){.environment = files->cli->environment},
                       &ignored, &ignored);
-    if (named == NULL && config->files.dir[0] != '\0' && are_settings_for(config, files->data_dir))
+    if (named == NULL && config->files.dir[0] != '\0' &&
+        are_settings_for(config, files->data_dir)) {
         named = config->files.dir;
+        files->is_away = !files_mount_answers(config);
+    }
     snprintf(dir, sizeof dir, "%s/files", files->data_dir);
     files->is_outside = named != NULL;
     file_store_init(&files->disk, named == NULL ? dir : named);
@@ -132,13 +138,24 @@ void data_files_close(struct data_files *files)
     buf_close(&files->added);
 }
 
+/* Without its mount, all files would seem lost, and new ones would land on the disk below. */
+static int check_mount(const struct data_files *files, struct errmsg *errmsg)
+{
+    if (!files->is_away) return 0;
+    return errmsg_fail(errmsg, ERR_IO,
+                       "the mount of files.dir %s is missing or hangs. Mount it, and check that "
+                       "files.mount_check can be read",
+                       files->disk.dir);
+}
+
 /* Before the first write. A new files.dir gets the owner of the data directory: the node's user. */
 static int open_own(struct data_files *files, struct errmsg *errmsg)
 {
     struct stat owner;
-    if (files->is_open) return 0;
+    if (files->is_open || files->is_away) return check_mount(files, errmsg);
     files->has_made_dir = access(files->disk.dir, F_OK) != 0;
-    int rv = files->is_outside ? file_store_lock(files->disk.dir, errmsg) : 0;
+    int lock; /* held until the process ends */
+    int rv = files->is_outside ? file_store_lock(files->disk.dir, &lock, errmsg) : 0;
     files->is_open = rv == 0;
     if (rv == 0 && files->is_outside && files->has_made_dir && geteuid() == 0 &&
         files->data_dir != NULL && stat(files->data_dir, &owner) == 0 && owner.st_uid != 0)
@@ -157,6 +174,9 @@ static int write_failed(const struct data_files *files, int rv, struct errmsg *e
 static int sync_own(const struct data_files *files, struct errmsg *errmsg)
 {
     int fd = open(files->disk.dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct statfs system;
+    /* FUSE does not pass syncfs on to the disk below. */
+    if (fd >= 0 && fstatfs(fd, &system) == 0 && system.f_type == FUSE_SUPER_MAGIC) sync();
     int rv = fd >= 0 && syncfs(fd) == 0 ? 0 : write_failed(files, ERR_IO, errmsg);
     if (fd >= 0) close(fd);
     return rv;
@@ -334,7 +354,8 @@ static int walk_all(struct walk *walk, struct event_store *store)
     struct data_files *files = walk->files;
     struct event_meta meta = {.number = 0};
     files->count = files->bytes = files->lacking = 0;
-    int rv = event_reader_open(&walk->reader, store, walk->errmsg);
+    int rv = check_mount(files, walk->errmsg);
+    if (rv == 0) rv = event_reader_open(&walk->reader, store, walk->errmsg);
     if (rv != 0) return rv;
     progress_begin(&walk->progress, files->cli, "files of events");
     rv = event_reader_begin(walk->reader, &meta);

@@ -27,6 +27,7 @@ struct data_files {
     struct file_store node;  /* a node's folder, for what `from` lacks; an empty dir: none */
     const char *from_option; /* the option that names it */
     bool is_outside;         /* files.dir is set */
+    bool is_away;            /* its mount is missing or hangs */
     bool is_open, has_made_dir;
     bool may_lack;         /* --without-files */
     uint64_t count, bytes; /* of the sound files */

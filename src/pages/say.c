@@ -123,6 +123,14 @@ static bool is_about_files(int kind, const struct page_info *info)
            rejection == CHAT_FILES_INVALID || rejection == CHAT_UPLOAD_GONE;
 }
 
+/* A ticket's 429 lasts for hours, and so may a missing mount. The user must hear of those, and a
+ * message that waited for them would hold up all later ones. */
+static bool should_wait(int kind, const struct outcome *outcome)
+{
+    if (outcome->rejection == CHAT_FILES_AWAY) return false;
+    return kind == PAGE_TICKET ? outcome->status == 503 : outcome_may_pass(outcome);
+}
+
 static void handle_info(struct live_event *event, int kind, const struct page_info *info)
 {
     const struct outcome *outcome = info->outcome;
@@ -130,8 +138,7 @@ static void handle_info(struct live_event *event, int kind, const struct page_in
         result_answer_quotes(event, info->numbers);
     } else if (kind == PAGE_DONE && is_about_push(info->action)) {
         answer_push(event, outcome);
-    } else if (kind == PAGE_TICKET ? outcome->status == 503 : outcome_may_pass(outcome)) {
-        /* Not a ticket's 429: it lasts for hours, so the user must hear of it. */
+    } else if (should_wait(kind, outcome)) {
         bool is_too_fast = outcome->rejection == CHAT_TOO_FAST;
         answer_number(event, "wait", is_too_fast ? outcome->wait_ms : SAY_AGAIN_MS);
     } else if (outcome->status != 0) {

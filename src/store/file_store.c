@@ -63,10 +63,15 @@ static bool read_name(struct file_ref *file, struct slice name)
             slice_to_bytes(name, &file->command, sizeof file->command));
 }
 
+static bool is_disk_full(void)
+{
+    return errno == ENOSPC || errno == EDQUOT;
+}
+
 /* Logs errno. */
 static int failed(const char *path)
 {
-    bool is_full = errno == ENOSPC || errno == EDQUOT;
+    bool is_full = is_disk_full();
     log_warn("file not stored", "path=%s reason=\"%s\"", path, strerror(errno));
     return is_full ? ERR_FULL : ERR_IO;
 }
@@ -85,25 +90,53 @@ static bool make_directory(const char *path)
     return file_make_directory(path) == 0 || errno == EEXIST;
 }
 
-int file_store_lock(const char *dir, struct errmsg *errmsg)
+int file_store_lock(const char *dir, int *fd, struct errmsg *errmsg)
 {
-    int fd = make_directory(dir) ? open(dir, O_DIRECTORY | O_CLOEXEC) : -1;
-    if (fd < 0 || access(dir, W_OK) != 0) {
-        errmsg_set(errmsg, "files.dir: %s: %s", dir, strerror(errno));
-        if (fd >= 0) close(fd);
-        return ERR_IO;
-    }
-    if (flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) return 0;
-    errmsg_set(errmsg, "files.dir: another process uses %s. Each node needs its own", dir);
-    close(fd);
-    return ERR_BUSY;
+    int rv = 0;
+    *fd = make_directory(dir) ? open(dir, O_DIRECTORY | O_CLOEXEC) : -1;
+    if (*fd < 0 || access(dir, W_OK) != 0)
+        rv = errmsg_fail(errmsg, ERR_IO, "files.dir: %s: %s", dir, strerror(errno));
+    else if (flock(*fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+        rv = errmsg_fail(errmsg, ERR_BUSY,
+                         "files.dir: another process uses %s. Each node needs its own", dir);
+    if (rv != 0 && *fd >= 0) close(*fd);
+    if (rv != 0) *fd = -1;
+    return rv;
 }
 
-uint64_t file_store_free_bytes(const struct file_store *store)
+int file_store_free_bytes(const struct file_store *store, uint64_t *bytes)
 {
     struct statvfs disk;
-    if (!make_directory(store->dir) || statvfs(store->dir, &disk) != 0) return 0;
-    return (uint64_t)disk.f_bavail * disk.f_frsize;
+    *bytes = 0;
+    if (!make_directory(store->dir)) return is_disk_full() ? 0 : -1;
+    if (statvfs(store->dir, &disk) != 0) return -1;
+    *bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
+    return 0;
+}
+
+/* Returns NULL, or the step that has set errno. */
+static const char *try_steps(int fd, const char *first, const char *second)
+{
+    if (fd < 0) return "creating a file";
+    if (file_write(fd, slice_of("probe")) != 0) return "writing";
+    if (link(first, second) != 0) return "making a hard link";
+    return unlink(second) == 0 ? NULL : "deleting a file";
+}
+
+int file_store_probe(const struct file_store *store, struct errmsg *errmsg)
+{
+    char first[PATH_SIZE], second[PATH_SIZE];
+    snprintf(first, sizeof first, "%s/.probe", store->dir);
+    snprintf(second, sizeof second, "%s/.probe-link", store->dir);
+    (void)unlink(second); /* a crash may have left both */
+    (void)unlink(first);
+    int fd = file_open_own(first, O_WRONLY | O_CREAT), rv = 0;
+    const char *step = try_steps(fd, first, second);
+    if (step != NULL && !is_disk_full())
+        rv = errmsg_fail(errmsg, ERR_IO, "%s: %s fails: %s", store->dir, step, strerror(errno));
+    if (fd >= 0) close(fd);
+    (void)unlink(first);
+    return rv;
 }
 
 /* ---- pieces ---- */
@@ -340,7 +373,8 @@ static int link_upload(const struct file_store *store, const struct file_ref *fi
     if (fsync(upload.fd) != 0) {
         rv = failed(path);
         shorten(&upload, 0); /* the next sync would succeed without writing anything */
-    } else if (link(upload.path, path) != 0) {
+    } else if (link(upload.path, path) != 0 || fsync(upload.fd) != 0) {
+        /* mergerfs ignores the sync of a directory. This one makes the new name durable there. */
         rv = failed(path);
     }
     return close_upload(&upload, rv);

@@ -3,6 +3,7 @@
  *   AB/ID                  an upload. It grows piece by piece, and may not survive a power cut
  *   AB/ID.DIGEST.COMMAND   a file that was sent with that command: complete, checked and synced. It
  *                          begins as a hard link to its upload
+ *   OWNER                  only in files.dir: who may delete here (cluster/files/owner.c)
  *
  * All names are in hex, and AB is the last byte of the id (chat/files.h). The command's id outlives
  * the erasure of its event, so a node can always find out whether a file is still needed.
@@ -58,9 +59,12 @@ static inline bool file_ref_equal(const struct file_ref *a, const struct file_re
 
 /* Does no I/O. The first upload creates the directory. */
 void file_store_init(struct file_store *store, const char *dir);
-/* Creates the directory, and keeps other processes out until this one ends. ERR_BUSY: one is in. */
-int file_store_lock(const char *dir, struct errmsg *errmsg);
-uint64_t file_store_free_bytes(const struct file_store *store);
+/* Creates the directory, and keeps other processes out until `fd` is closed. ERR_BUSY: one is in. */
+int file_store_lock(const char *dir, int *fd, struct errmsg *errmsg);
+/* Creates the directory, too. Returns 0, or -1 with errno. */
+int file_store_free_bytes(const struct file_store *store, uint64_t *bytes);
+/* Writes, links and removes a file, as uploads do. A full disk passes. */
+int file_store_probe(const struct file_store *store, struct errmsg *errmsg);
 
 /* ---- uploads ---- */
 

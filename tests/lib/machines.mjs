@@ -65,6 +65,7 @@ cd "$root"
 if [ -n "$SYSTEM" ]; then
   mount -t tmpfs -o mode=755 none dev
   cp -a /dev/null /dev/zero /dev/random /dev/urandom /dev/tty /dev/ptmx dev
+  [ ! -e /dev/fuse ] || cp -a /dev/fuse dev
   mkdir dev/pts
 else
   mount --bind /dev dev

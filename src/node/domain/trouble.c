@@ -14,6 +14,7 @@ static uint64_t problems_of_member(const struct member_status *member, size_t in
     if (member->is_map_low || member->is_files_full) problems |= PROBLEM_BIT(PROBLEM_DISK_FILLING);
     if (member->is_disk_slow) problems |= PROBLEM_BIT(PROBLEM_DISK_SLOW);
     if (member->files_lost > 0) problems |= PROBLEM_BIT(PROBLEM_FILES_LOST);
+    if (mount_has_failed(&member->mount)) problems |= PROBLEM_BIT(PROBLEM_MOUNT);
     if (member->has_rival || member->is_elsewhere) problems |= PROBLEM_BIT(PROBLEM_RIVAL);
     return problems & (PROBLEM_BIT(PROBLEMS) - 1); /* a newer release may have more checks */
 }

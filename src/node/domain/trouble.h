@@ -14,6 +14,7 @@ enum problem {
     PROBLEM_DISK_FILLING,
     PROBLEM_DISK_SLOW,
     PROBLEM_FILES_LOST,
+    PROBLEM_MOUNT,
     PROBLEM_RIVAL,
     PROBLEM_WEBHOOKS,
     PROBLEM_OTHER,  /* such as a cut link, if no other problem can be its cause */

@@ -433,6 +433,10 @@ static void on_secured(void *owner, const struct file_request *request)
             .kind = RESPONSE_REJECTED,
             .rejection = request->status == ERR_FULL ? CHAT_FILES_FULL : CHAT_UPLOAD_GONE};
     }
+    if (request->status == ERR_AWAY || request->status == ERR_IO) {
+        msg->response =
+            (struct command_response){.kind = RESPONSE_REJECTED, .rejection = CHAT_FILES_AWAY};
+    }
     web_thread_send_response(msg->thread, &msg->msg);
 }
 

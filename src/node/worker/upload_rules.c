@@ -85,6 +85,7 @@ struct outcome upload_explain(const struct file_request *request, uint8_t langua
     case ERR_DENIED:
         return explain_allowance(request->allowance.per_day, request->file.size, language);
     case ERR_FULL: return outcome_rejected(CHAT_FILES_FULL);
+    case ERR_AWAY: return outcome_rejected(CHAT_FILES_AWAY);
     case ERR_DATA:
         return outcome_failed(410, "upload_gone",
                               N_("This ticket was used for other bytes. Get a new one."));

@@ -560,7 +560,14 @@ void web_thread_files(struct web_thread *thread, const struct file_request *requ
     *msg = (struct file_msg){.trip = {.msg.kind = MSG_FILE, .done = on_file, .owner = owner},
                              .request = *request,
                              .on_result = done};
-    web_thread_ask(thread, thread->files, &msg->trip);
+    const struct member_status *self =
+        thread->report == NULL ? NULL : cluster_self(&thread->report->cluster);
+    bool is_stalled = self != NULL && self->mount.state == MOUNT_STALLED;
+    if (is_stalled) { /* it would wait for nothing, so it comes straight back */
+        msg->request.status = ERR_AWAY;
+        msg->trip.msg.kind = MSG_RETURNED;
+    }
+    web_thread_ask(thread, is_stalled ? &thread->mailbox : thread->files, &msg->trip);
 }
 
 static void on_barrier(void *owner, const struct round_trip *trip)

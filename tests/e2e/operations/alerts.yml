@@ -227,6 +227,8 @@ tests:
     input_series:
       - {series: 'livetea_files_full{job="tea", instance="a"}', values: '1x40'}
       - {series: 'livetea_files_lost{job="tea", instance="a"}', values: '2x40'}
+      - {series: 'livetea_files_away{job="tea", instance="a"}', values: '1x40'}
+      - {series: 'livetea_files_away{job="tea", instance="b"}', values: '1x4 0x36'}
       - {series: 'livetea_files_full{job="tea", instance="b"}', values: '0x40'}
       - {series: 'livetea_files_lost{job="tea", instance="b"}', values: '1x4 0x36'}
     alert_rule_test:
@@ -236,6 +238,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: tea, instance: a}
             exp_annotations: {summary: 'a has less room than files.min_free, and takes no files'}
+      - alertname: LiveTeaFilesAway
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tea, instance: a}
+            exp_annotations: {summary: 'a cannot use its folder of files: see livetea status'}
       - alertname: LiveTeaFilesLost
         eval_time: 6m
         exp_alerts:

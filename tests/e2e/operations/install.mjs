@@ -67,7 +67,8 @@ else if (apart(import.meta.url)) describe('the Debian package on a machine', () 
 
     await requests();
     await dpkg('-r livetea');
-    assert.deepEqual(await requests(), ['stop livetea.service livetea-caddy.service livetea-backup.timer']);
+    assert.deepEqual(await requests(), ['stop livetea.service livetea-caddy.service livetea-backup.timer'
+      + ' livetea-bucket.service livetea-bucket-merge.service livetea-bucket-move.timer']);
     assert.equal(await machine.must('cat /etc/livetea/livetea.conf'), settings);
 
     // A purge leaves only the history and its owner, and says so.

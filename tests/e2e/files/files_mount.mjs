@@ -1,0 +1,220 @@
+// files.dir on a mount that goes away, hangs, or is given to a second node. A symbolic link stands
+// for the mount, and a FIFO in place of files.mount_check for one that hangs.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { describe, test } from 'node:test';
+import { Cluster } from '../../lib/cluster.mjs';
+import { download, send, sendFiles, transfer, upload } from '../../lib/files.mjs';
+import { request } from '../../lib/http.mjs';
+import { deadline, pause, until } from '../../lib/wait.mjs';
+
+const limit = { timeout: deadline(120_000) };
+
+class Mount {
+  constructor(node) {
+    this.disk = `${node.dir}/disk`;
+    this.point = `${node.dir}/mnt`;
+    this.below = `${node.dir}/below`;
+    this.dir = `${this.point}/files`;
+    this.check = `${this.point}/mounted`;
+    for (const dir of [this.disk, this.below]) fs.mkdirSync(dir, { recursive: true });
+    fs.writeFileSync(`${this.disk}/mounted`, 'yes');
+    node.env = { LIVETEA_FILES_DIR: this.dir, LIVETEA_FILES_MOUNT_CHECK: this.check };
+    this.mount();
+  }
+
+  #show(folder) {
+    fs.symlinkSync(folder, `${this.point}.new`);
+    fs.renameSync(`${this.point}.new`, this.point);
+  }
+
+  mount() {
+    this.#show(this.disk);
+  }
+
+  unmount() {
+    this.#show(this.below);
+  }
+
+  has({ id }) {
+    const dir = `${this.disk}/files/${id.slice(-2)}`;
+    return fs.existsSync(dir) && fs.readdirSync(dir).some(name => name.startsWith(`${id}.`));
+  }
+}
+
+async function prepare(t, nodes) {
+  const options = ['--chat-rate', '0', '--files-min-free', '64MiB'];
+  const cluster = await Cluster.prepare({ nodes, options });
+  t.after(() => cluster.down());
+  return { cluster, nodes: cluster.nodes, mounts: cluster.nodes.map(node => new Mount(node)) };
+}
+
+const statusSays = (cluster, code, words, ms = 20_000) =>
+  until(
+    `the status says ${words}`,
+    async () => {
+      const said = await cluster.cli(['status', '-o', 'json']);
+      const { sentence } = JSON.parse(said.out).cluster;
+      assert.match(sentence, words);
+      assert.equal(said.code, code, sentence);
+      return true;
+    },
+    ms,
+    250,
+  );
+
+async function sendOne(node, text) {
+  const { number } = await sendFiles(node, 'lobby', { 'note.txt': text });
+  const [{ files }] = await node.events({ after: number - 1, upTo: number });
+  return { ...files[0], number, text };
+}
+
+async function assertServes(node, file) {
+  const { status, bytes } = await download(node, file.url);
+  assert.deepEqual([status, String(bytes)], [200, file.text]);
+}
+
+function assertAway({ status, text }) {
+  assert.deepEqual([status, JSON.parse(text).error], [503, 'file_away']);
+}
+
+const tryUpload = node => transfer(node, 'POST /api/uploads?name=late.txt', 'late');
+
+async function remove(cluster, { number }) {
+  const { code, err } = await cluster.cli(['remove', 'lobby', String(number)]);
+  assert.equal(code, 0, err);
+}
+
+describe('a mount for files', { concurrency: true }, () => {
+  test('that is missing is named, loses nothing, and stops no message', limit, async t => {
+    const { cluster, nodes, mounts } = await prepare(t, 3);
+    for (const node of nodes) node.start();
+    await cluster.ready();
+    const plan = await sendOne(nodes[0], 'the plan');
+    await until('all have it', () => mounts.every(mount => mount.has(plan)));
+
+    mounts[0].unmount();
+    assertAway(await tryUpload(nodes[0]));
+    await assertServes(nodes[0], plan);
+    const meanwhile = await sendOne(nodes[1], 'meanwhile');
+    await statusSays(cluster, 1, RegExp(`tea-1 cannot reach its files.*${mounts[0].check}`));
+
+    const waiting = await upload(nodes[1], 'waiting.txt', 'waiting');
+    for (const mount of mounts) mount.unmount();
+    for (const node of nodes) assertAway(await download(node, plan.url));
+    const message = JSON.stringify({ sender: 'kari', files: [waiting.upload] });
+    const headers = { 'content-type': 'application/json' };
+    assertAway(await transfer(nodes[1], 'POST /api/rooms/lobby/messages', message, { headers }));
+    await nodes[2].kill();
+    nodes[2].start();
+    await until('tea-3 says why it gives way to the others', async () =>
+      (await request(`${nodes[2].url}/readyz?verbose`)).text.includes(
+        'their folder cannot be used',
+      ),
+    );
+    for (const node of nodes) await node.post('lobby', 'plain');
+    assert.equal(await nodes[2].metric('livetea_files_away'), 1);
+    for (const { below } of mounts) assert.deepEqual(fs.readdirSync(below), []);
+
+    for (const mount of mounts) mount.mount();
+    await statusSays(cluster, 0, /^All 3 nodes are up. Any one may fail.$/);
+    await until('tea-1 has fetched what it missed', () => mounts[0].has(meanwhile));
+    assert.equal((await send(nodes[1], 'lobby', [waiting.upload])).status, 201);
+    for (const node of nodes) assert.doesNotMatch(node.log(), /a file is lost/);
+
+    // A file that is really gone is still reported.
+    for (const { dir } of mounts) execFileSync('find', [dir, '-name', `${plan.id}*`, '-delete']);
+    assert.equal((await download(nodes[0], plan.url)).status, 410);
+  });
+
+  test('that hangs stops neither the start nor a message, and is named', limit, async t => {
+    const { cluster, nodes, mounts } = await prepare(t, 1);
+    const [[node], [mount]] = [nodes, mounts];
+    await node.start().ready();
+    const plan = await sendOne(node, 'the plan');
+    await node.stop();
+    mount.unmount();
+    await node.start().ready();
+    assertAway(await download(node, plan.url));
+    await node.stop();
+
+    const verify = await cluster.cli(['verify', '--data-dir', node.dataDir], { env: node.env });
+    assert.match(verify.err, /the mount of files.dir .* is missing or hangs/);
+    assert.deepEqual(fs.readdirSync(mount.below), []);
+
+    execFileSync('mkfifo', [mount.check]);
+    await node.start().ready(30_000);
+    const answer = download(node, plan.url);
+    await node.post('lobby', 'plain');
+    await statusSays(cluster, 1, RegExp(`tea-1 gets no answer from .*${mount.dir}`), 60_000);
+    assertAway(await download(node, plan.url));
+    assertAway(await tryUpload(node));
+
+    const fifo = fs.openSync(mount.check, 'r+');
+    mount.mount();
+    fs.closeSync(fifo);
+    await answer;
+    await statusSays(cluster, 0, /If it fails, the chat stops.$/);
+    await assertServes(node, plan);
+  });
+
+  test('that takes no files is named at the start, and works once mended', limit, async t => {
+    const { cluster, nodes, mounts } = await prepare(t, 1);
+    const obstacle = `${mounts[0].dir}/.probe-link`;
+    fs.mkdirSync(obstacle, { recursive: true });
+    await nodes[0].start().ready();
+    await statusSays(cluster, 1, /tea-1 cannot store files: .*files: making a hard link fails/);
+    assertAway(await tryUpload(nodes[0]));
+    fs.rmdirSync(obstacle);
+    await statusSays(cluster, 0, /the chat stops.$/);
+    await assertServes(nodes[0], await sendOne(nodes[0], 'the plan'));
+  });
+
+  for (const how of ['restored', 'copied'])
+    test(`is safe from a ${how} node, until the operator gives it away`, limit, async t => {
+      const { cluster, nodes, mounts } = await prepare(t, 1);
+      const [[node], [mount]] = [nodes, mounts];
+      const [backup, copy] = [`${cluster.dir}/chat.bak`, `${cluster.dir}/copy`];
+      await node.start().ready();
+      const plan = await sendOne(node, 'the plan');
+      assert.equal((await cluster.cli(['backup', backup])).code, 0);
+      await node.stop();
+      execFileSync('cp', ['-a', node.dataDir, copy]);
+      await node.start().ready();
+      const { number } = await sendOne(node, 'only the original has this');
+      const owner = `${mount.dir}/OWNER`;
+      await until('OWNER has it', () => fs.readFileSync(owner, 'utf8').includes(` ${number} `));
+      await node.stop();
+
+      fs.rmSync(node.dataDir, { recursive: true });
+      if (how === 'copied') fs.renameSync(copy, node.dataDir);
+      else {
+        const args = ['restore', backup, '--data-dir', node.dataDir, '--node-name', node.name];
+        assert.equal((await cluster.cli(args, { env: node.env })).code, 0);
+      }
+      await node.start().ready();
+      await assertServes(node, plan);
+      await remove(cluster, plan);
+      await statusSays(cluster, 0, RegExp(`tea-1 deletes no files.*remove ${owner}`));
+      await pause(2500); // two passes of the collector
+      assert.ok(mount.has(plan));
+
+      fs.rmSync(owner);
+      await until('the file is deleted', () => !mount.has(plan));
+      await statusSays(cluster, 0, /the chat stops.$/);
+    });
+
+  test('stays with a member that has lost its data', limit, async t => {
+    const { cluster, nodes, mounts } = await prepare(t, 3);
+    for (const node of nodes) node.start();
+    await cluster.ready();
+    const plan = await sendOne(nodes[0], 'the plan');
+    await until('all have it', () => mounts.every(mount => mount.has(plan)));
+    await nodes[2].kill();
+    fs.rmSync(nodes[2].dataDir, { recursive: true });
+    await nodes[2].start().ready(60_000);
+    await remove(cluster, plan);
+    await until('none has it', () => !mounts.some(mount => mount.has(plan)), 30_000);
+  });
+});
