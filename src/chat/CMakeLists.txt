@@ -7,7 +7,7 @@ livetea_layer(chat
         mentions.c message_rules.c notifications.c outcome.c permissions.c rate.c read_model.c
         retractions.c room.c room_access.c room_rules.c search.c search_bits.c split.c stand_ins.c
         items.c mail_address.c parting.c token.c
-        address_list.c addressees.c grant.c
+        address_list.c addressees.c grant.c look_counts.c
         markup/blocks.c markup/groups.c markup/links.c markup/names.c markup/people.c
         markup/spans.c markup/tables.c markup/url.c
     BELOW base

@@ -5,6 +5,7 @@
 #include "base/sorted.h"
 #include "base/text.h"
 #include "chat/all_accounts.h"
+#include "chat/look_counts.h"
 #include "chat/markup/names.h"
 #include "chat/permissions.h"
 #include "chat/stand_ins.h"
@@ -25,6 +26,7 @@ struct entry {           /* has what searches compare, so that they need not rea
 struct room_size {
     struct room_id room; /* first, for id_compare */
     uint32_t members;    /* above 0 */
+    uint32_t people;     /* among the members; the others are bots */
     uint32_t guests;     /* among the members */
     uint32_t managers;   /* members with MEMBERSHIP_MANAGER */
 };
@@ -34,6 +36,7 @@ struct accounts {
     const struct account *of_operator; /* one of the entries, or NULL */
     struct room_size *rooms;           /* sorted by room; owned */
     size_t rooms_count;
+    struct shared *looks; /* look_counts.h: the public_looks of all entries */
     size_t count, size;
     struct entry entries[]; /* sorted by id */
 };
@@ -91,6 +94,7 @@ void accounts_unref(struct accounts *accounts)
     for (size_t i = 0; i < accounts->count; i++)
         shared_unref(accounts->entries[i].account);
     mem_free(accounts->rooms);
+    shared_unref(accounts->looks);
     mem_free(accounts);
 }
 
@@ -110,6 +114,7 @@ static struct accounts *make_writable(struct accounts *accounts)
         return accounts;
     struct accounts *copy = accounts_new(count + count / 8 + 4);
     copy->of_operator = accounts_operator(accounts);
+    if (accounts != NULL && accounts->looks != NULL) copy->looks = shared_ref(accounts->looks);
     if (accounts != NULL && accounts->rooms_count > 0) {
         copy->rooms_count = accounts->rooms_count;
         copy->rooms = mem_copy(accounts->rooms, copy->rooms_count * sizeof *copy->rooms);
@@ -136,6 +141,16 @@ static bool find_size(const struct accounts *accounts, const struct room_id *roo
     return *place < count && id_compare(&accounts->rooms[*place].room, room) == 0;
 }
 
+static void count_member(struct room_size *size, const struct account *account,
+                         const struct membership *membership, bool is_in)
+{
+    size->members = is_in ? size->members + 1 : size->members - 1;
+    if (account_is_person(account)) size->people = is_in ? size->people + 1 : size->people - 1;
+    if (account_is_guest(account)) size->guests = is_in ? size->guests + 1 : size->guests - 1;
+    if ((membership->flags & MEMBERSHIP_MANAGER) != 0)
+        size->managers = is_in ? size->managers + 1 : size->managers - 1;
+}
+
 /* Counts the account into its rooms, or out of them. */
 static void count_rooms(struct accounts *table, const struct account *account, bool is_in)
 {
@@ -150,10 +165,7 @@ static void count_rooms(struct accounts *table, const struct account *account, b
             memmove(size + 1, size, (table->rooms_count++ - place) * sizeof *size);
             *size = (struct room_size){.room = membership->room};
         }
-        size->members = is_in ? size->members + 1 : size->members - 1;
-        if (account_is_guest(account)) size->guests = is_in ? size->guests + 1 : size->guests - 1;
-        if ((membership->flags & MEMBERSHIP_MANAGER) != 0)
-            size->managers = is_in ? size->managers + 1 : size->managers - 1;
+        count_member(size, account, membership, is_in);
         if (size->members == 0)
             memmove(size, size + 1, (--table->rooms_count - place) * sizeof *size);
     }
@@ -168,25 +180,13 @@ static void set_calls(uint64_t calls[CALLS], struct slice name)
     calls[BY_JOINED_NAME] = ways[2];
 }
 
-void accounts_put(struct accounts **accounts, struct shared *bytes)
+static void fill_entry(struct entry *entry, struct shared *bytes)
 {
     const struct account *account = account_of(bytes);
-    struct accounts *table = *accounts = make_writable(*accounts);
-    size_t place =
-        sorted_place(&account->id, table->entries, table->count, sizeof(struct entry), id_compare);
-    struct entry *entry = &table->entries[place];
-    count_rooms(table, account, true);
-    if (find_entry(table, &account->id) != NULL) {
-        count_rooms(table, account_of(entry->account), false);
-        shared_unref(entry->account);
-    } else {
-        memmove(entry + 1, entry, (table->count++ - place) * sizeof *entry);
-    }
     *entry = (struct entry){.id = account->id,
                             .slack_hash = hash_fnv1a(slice_from(account->slack_id)),
                             .account = bytes,
                             .is_active_bot = account->role == ROLE_BOT && account->is_active};
-    if (account->role == ROLE_OPERATOR) table->of_operator = account;
     if (account->role == ROLE_OPERATOR) entry->login_look = look_of(account_name(account));
     if (account->login[0] == '\0' || !(account_is_person(account) || account->is_active)) return;
     entry->login_look = look_of(slice_from(account->login));
@@ -200,6 +200,48 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
     set_calls(entry->calls, account_name(account));
     set_calls(entry->folded, buf_slice(&folded));
     if (names_ends(ends, account_name(account)) > 1) entry->stem = ends[1].folded;
+}
+
+struct looks {
+    uint64_t name, login; /* 0 = none */
+};
+
+/* The looks that make others twins. An account counts once, even if its two names look alike. */
+static struct looks public_looks(const struct entry *entry)
+{
+    if (account_is_guest(account_of(entry->account))) return (struct looks){0, 0};
+    return (struct looks){entry->name_look,
+                          entry->login_look == entry->name_look ? 0 : entry->login_look};
+}
+
+static void replace_look(struct accounts *table, uint64_t before, uint64_t after)
+{
+    if (before == after) return;
+    look_counts_remove(&table->looks, before);
+    look_counts_add(&table->looks, after);
+}
+
+void accounts_put(struct accounts **accounts, struct shared *bytes)
+{
+    const struct account *account = account_of(bytes);
+    struct accounts *table = *accounts = make_writable(*accounts);
+    size_t place =
+        sorted_place(&account->id, table->entries, table->count, sizeof(struct entry), id_compare);
+    struct entry *entry = &table->entries[place];
+    struct looks before = {0, 0};
+    count_rooms(table, account, true);
+    if (find_entry(table, &account->id) != NULL) {
+        before = public_looks(entry);
+        count_rooms(table, account_of(entry->account), false);
+        shared_unref(entry->account);
+    } else {
+        memmove(entry + 1, entry, (table->count++ - place) * sizeof *entry);
+    }
+    fill_entry(entry, bytes);
+    struct looks after = public_looks(entry);
+    replace_look(table, before.name, after.name);
+    replace_look(table, before.login, after.login);
+    if (account->role == ROLE_OPERATOR) table->of_operator = account;
 }
 
 struct account_erasures accounts_apply(struct accounts **accounts, const struct event *event)
@@ -300,6 +342,12 @@ size_t accounts_count_members(const struct accounts *accounts, const struct room
     size_t place;
     return accounts != NULL && find_size(accounts, room, &place) ? accounts->rooms[place].members
                                                                  : 0;
+}
+
+size_t accounts_count_people(const struct accounts *accounts, const struct room_id *room)
+{
+    size_t at;
+    return accounts != NULL && find_size(accounts, room, &at) ? accounts->rooms[at].people : 0;
 }
 
 size_t accounts_count_guests(const struct accounts *accounts, const struct room_id *room)
@@ -577,12 +625,7 @@ bool accounts_has_twin(const struct accounts *accounts, const struct sender_id *
     const struct entry *own = find_entry(accounts, id);
     if (own == NULL || own->name_look == 0) return false;
     if (account_is_guest(account_of(own->account))) return true;
-    for (size_t i = 0; i < accounts->count; i++) {
-        const struct entry *other = &accounts->entries[i];
-        bool is_alike = other->name_look == own->name_look || other->login_look == own->name_look;
-        if (is_alike && other != own && !account_is_guest(account_of(other->account))) return true;
-    }
-    return false;
+    return look_counts_get(accounts->looks, own->name_look) > 1;
 }
 
 struct author accounts_author(const struct accounts *accounts, const struct event *event)

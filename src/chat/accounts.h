@@ -27,7 +27,9 @@ size_t accounts_count(const struct accounts *accounts); /* including those that 
 size_t accounts_count_bots(const struct accounts *accounts); /* active ones */
 /* Counts the active people and bots in a room. It is 0 for a direct conversation. */
 size_t accounts_count_members(const struct accounts *accounts, const struct room_id *room);
-/* Counts the guests among them. */
+/* Counts those members who are not bots. */
+size_t accounts_count_people(const struct accounts *accounts, const struct room_id *room);
+/* Counts the guests among the members. */
 size_t accounts_count_guests(const struct accounts *accounts, const struct room_id *room);
 /* Counts the active members whom manager_set has appointed. */
 size_t accounts_count_managers(const struct accounts *accounts, const struct room_id *room);

@@ -108,14 +108,6 @@ static void begin_item(struct buf *out, struct slice name, struct slice path)
     json_add_text(out, "path", path);
 }
 
-static void add_group_size(struct buf *out, const struct accounts *accounts,
-                           const struct room_card *card)
-{
-    LOCAL_BUF(ids, ACCOUNTS_MAX * sizeof(struct sender_id));
-    group_add_members(&ids, accounts, card);
-    json_add_u64(out, "members", ids.len / sizeof(struct sender_id));
-}
-
 static void add_rooms(struct buf *out, const struct directory_query *query, bool are_groups)
 {
     struct ranking ranking;
@@ -132,7 +124,8 @@ static void add_rooms(struct buf *out, const struct directory_query *query, bool
         card = ranking.best[i].item;
         if (are_groups && group_name_is_taken(query->accounts, query->reader, card->name)) continue;
         begin_item(out, card->name, card->path);
-        if (are_groups) add_group_size(out, query->accounts, card);
+        if (are_groups)
+            json_add_u64(out, "members", accounts_count_people(query->accounts, &card->id));
         buf_add_char(out, '}');
     }
     buf_add_char(out, ']');
