@@ -1,4 +1,4 @@
-/* The history of a running node, event by event: what `backup` and `export` have in common.
+/* The history of a running node, event by event: what `backup`, `export` and `files` share.
  *
  * Nodes are asked in turn for the head of a backup (store/backup.h). A node gives one if it speaks
  * for the whole cluster; the head then covers every message acknowledged before the request. With
@@ -28,6 +28,7 @@
 struct history {
     struct admin admin;
     bool is_stale;
+    bool may_be_stale;    /* history_find sets is_stale if no node has a complete history */
     struct new_file file; /* FILE */
     struct backup_head head;
     uint64_t number; /* of the last event that was read */
