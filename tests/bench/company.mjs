@@ -17,7 +17,7 @@ const { Cluster, program } = await import('../lib/cluster.mjs');
 const { share: shareSettings } = await import('../lib/mail_team.mjs');
 const { Page, Socket, topic } = await import('../lib/phoenix.mjs');
 
-const options = ['--http-max-per-address', '0', '--http-max-connections', '20000', '--http-threads', '1', '--chat-rate', '0'];
+export const options = ['--http-max-per-address', '0', '--http-max-connections', '20000', '--http-threads', '1', '--chat-rate', '0'];
 const MESSAGES_EACH = 500, RATE = 14, TRAFFIC_S = 21, VISITS = 2, AWAY_MS = 8000, ACTS = 4, THREAD = 55;
 const SETTLE_MS = 3500; // counts and read markers follow within three seconds
 
@@ -26,7 +26,7 @@ const SETTLE_MS = 3500; // counts and read markers follow within three seconds
 const memoryOf = ({ pid }) => Number(/RssAnon:\s+(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) * 1024;
 
 /* The share of a core that the node uses during `act`, and the time that takes. */
-async function busy(node, act) {
+export async function busy(node, act) {
   const from = performance.now(), before = cpuMs(node);
   await act();
   const ms = performance.now() - from;
@@ -34,7 +34,7 @@ async function busy(node, act) {
 }
 
 /* Waits for the work of a start, such as the search filter. */
-async function calm(node) {
+export async function calm(node) {
   let before = 0;
   await until('the node is idle', async () => {
     const { share } = await busy(node, () => pause(1000)), isSteady = share < 0.15 && Math.abs(share - before) < 0.02;
@@ -52,7 +52,7 @@ async function timeToReady(node) {
 
 /* ---- people ---- */
 
-async function call(node, token, method, where, value = {}) {
+export async function call(node, token, method, where, value = {}) {
   const body = JSON.stringify(value), headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json', 'content-length': body.length };
   const answer = await request(`${node.url}/api/${where}`, { method, body, headers, ms: 60_000 });
   if (answer.status >= 300) throw new Error(`${method} ${where}: ${answer.status} ${answer.text}`);
@@ -60,14 +60,14 @@ async function call(node, token, method, where, value = {}) {
 }
 
 /* Resolves to a person's cookie, and their token for the API. */
-async function enter(node, number) {
+export async function enter(node, number) {
   const cookie = await signIn(node, number), page = await Page.open(node.url, '/-/settings', { cookie });
   const csrf = /name="_csrf_token" value="([^"]+)"/.exec(page.html)[1];
   const { text } = await page.postForm('/-/settings', { _csrf_token: csrf, do: 'token' });
   return { cookie, token: /lvt_[\w-]+/.exec(text)[0] };
 }
 
-async function openPage(node, cookie, where) {
+export async function openPage(node, cookie, where) {
   const page = await Page.open(node.url, where, { cookie }), socket = await Socket.open(node.url, { csrf: page.csrf });
   const join = { url: node.url + where, params: { _csrf_token: page.csrf, tz: 0, say: true }, session: page.session };
   const { status } = (await socket.ask('4', '4', topic, 'phx_join', join, { ms: 120_000 }))[4];

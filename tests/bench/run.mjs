@@ -116,6 +116,7 @@ const commands = {
   },
   slack: () => compare(['slack'], releases()),
   company: async words => (await import('./company.mjs')).company(countOf('people'), countOf('messages'), countOf('pairs', rounds), words),
+  people: async () => (await import('./people.mjs')).people(countOf('people'), given.with, countOf('pairs', rounds)),
   async files() {
     setting.people = 0;
     return (await import('./files.mjs')).files(countOf('files', 0), rounds);
@@ -124,11 +125,11 @@ const commands = {
 };
 
 const words = positionals.map(nameOf), command = Object.hasOwn(commands, words[0]) ? words.shift() : null;
-for (const program of ['company', 'instant', 'slack'].includes(command) ? programs.slice(0, 1) : programs) {
+for (const program of ['company', 'instant', 'people', 'slack'].includes(command) ? programs.slice(0, 1) : programs) {
   if (!fs.existsSync(program)) refuse(`${program} is not there; is the build complete?`, 1);
 }
 setting.people = countOf('people', setting.people);
-if (command !== 'company' && setting.people < 1024) refuse('--people is at least 1024');
+if (!['company', 'people'].includes(command) && setting.people < 1024) refuse('--people is at least 1024');
 const started = performance.now(), about = { at: new Date().toISOString(), ...machine() };
 if (!isPinned) say('bench: one core only; node and generator share it, and the figures are lower bounds.');
 if (about.load_before > 0.5) say(`bench: the machine is busy already (load ${about.load_before.toFixed(1)}).`);
