@@ -2428,6 +2428,7 @@ components:
     UploadRefused:
       description: |
         413 `file_too_large`, 429 `upload_limit`, 507 `no_space`, 503 to try again, or another error.
+        503 `file_away`: the folder of files has failed, here or on too many nodes.
         408 in plain text: no byte came for 30 s.
       content:
         application/json: {schema: {$ref: '#/components/schemas/Error'}}

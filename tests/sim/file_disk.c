@@ -1,5 +1,6 @@
 #include "file_disk.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -15,10 +16,12 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "cluster/files/files_state.h"
 #include "computer.h"
 #include "faulty_io.h"
 #include "healings.h"
 #include "store/data_dir.h"
+#include "store/event_store_internal.h"
 
 enum { BLOCK = 4096, DESCRIPTORS_MAX = 128 };
 
@@ -401,6 +404,9 @@ int __wrap_file_list(const char *path, file_name_fn on_name, void *owner, struct
     if (disk == NULL || !is_inside(disk, path))
         return __real_file_list(path, on_name, owner, errmsg);
     struct process *process = process_now();
+    const struct files *files = ((const struct computer *)process)->files;
+    /* A real disk may hang here, and an open read would then keep the history from being wiped. */
+    assert(files == NULL || !files->reader->open);
     uint64_t allocations_left = process->allocations_left;
     process->allocations_left = 0;
     buf_init(&names, 1 << 20);
