@@ -8,19 +8,25 @@
 
 static const struct option_spec export_options[] = {
     HISTORY_OPTION_ROWS,
-    {.name = "private", .help = "With slack: include private rooms and direct conversations."}};
+    {.name = "private", .help = "With slack: include private rooms and direct conversations."},
+    {.name = "room",
+     .argument = "ROOM",
+     .help = "With slack: only this room, with its files and people. ROOM is a name, or a private "
+             "room's title or key. May be repeated."}};
 
-static void convert(struct leaving *leaving, const struct cli *cli)
+static void convert(struct leaving *leaving, const struct args *args)
 {
     struct table *tables[] = {&leaving->rooms,    &leaving->descriptions, &leaving->purges,
-                              &leaving->reactors, &leaving->names,        &leaving->listed};
+                              &leaving->reactors, &leaving->names,        &leaving->listed,
+                              &leaving->chosen,   &leaving->last_times};
     chat_init(&leaving->chat, &(struct chat_limits){.rate = 0});
     leaving->backup.markers = markers_new();
     leaving->failure = spool_open(&leaving->spool, leaving->dir, &leaving->errmsg);
-    progress_begin(&leaving->progress, cli, "reading the backup");
+    progress_begin(&leaving->progress, args->cli, "reading the backup");
     if (leaving->failure == 0) leaving->failure = backup_read_head(&leaving->backup);
     if (leaving->failure == 0) leaving->failure = backup_read(&leaving->backup, &leaving->progress);
     markers_free(leaving->backup.markers);
+    if (leaving->failure == 0) leaving->failure = chosen_find(leaving, args);
     leaving->progress.what = "writing messages";
     if (leaving->failure == 0) layout_write(leaving);
     progress_end(&leaving->progress);
@@ -28,6 +34,8 @@ static void convert(struct leaving *leaving, const struct cli *cli)
         leaving->failure = data_files_judge(&leaving->files, &leaving->errmsg);
     for (size_t i = 0; i < sizeof tables / sizeof(struct table *); i++)
         table_clear(tables[i]);
+    hidden_names_close(&leaving->others);
+    mem_free(leaving->members);
     mem_free(leaving->rows);
     spool_close(&leaving->spool);
     chat_close(&leaving->chat);
@@ -40,13 +48,15 @@ static void tell(const struct leaving *leaving, FILE *out)
             leaving->users_count, leaving->rooms_count, leaving->messages_count,
             leaving->files.count);
     fprintf(out, "Deleted or expired messages, left out: %zu.\n",
-            leaving->spool.count - leaving->messages_count);
+            leaving->sent_count - leaving->messages_count);
     if (leaving->files.lacking > 0)
         fprintf(out, "Missing or damaged files, left out: %" PRIu64 ".\n", leaving->files.lacking);
     if (!leaving->takes_private && leaving->private_count > 0)
         fprintf(out,
                 "Private rooms and direct conversations, left out: %zu. --private adds them.\n",
                 leaving->private_count);
+    if (leaving->has_choice)
+        fputs("Other rooms, their people, and all email addresses are left out.\n", out);
     fputs("Also left out: passwords, tokens, settings, retention times, groups, profile pictures,\n"
           "saved messages, reminders, and how far people have read.\n",
           out);
@@ -60,7 +70,8 @@ static int export_slack(const struct args *args)
                                    .file = args->words[1],
                                    .files = args_text(args, "files"),
                                    .without_files = args_has(args, "without-files")};
-    struct leaving leaving = {.dir = args->words[2], .takes_private = args_has(args, "private")};
+    struct leaving leaving = {.dir = args->words[2], .has_choice = args_has(args, "room")};
+    leaving.takes_private = leaving.has_choice || args_has(args, "private");
     leaving.backup = (struct backup_reader){.errmsg = &leaving.errmsg,
                                             .chat = &leaving.chat,
                                             .on_event = leaving_take,
@@ -72,12 +83,17 @@ static int export_slack(const struct args *args)
     if (leaving.backup.file == NULL) return CLI_REJECTED;
     if (cli->keep_reserves != NULL) cli->keep_reserves(cli->environment, NULL);
     data_files_init(&leaving.files, &options);
+    buf_init(&leaving.candidates, SIZE_MAX / 2);
     folder_begin(&leaving);
-    if (leaving.failure == 0) convert(&leaving, cli);
+    if (leaving.failure == 0) convert(&leaving, args);
     folder_end(&leaving);
     data_files_close(&leaving.files);
     if (leaving.backup.file != cli->in) fclose(leaving.backup.file);
-    if (leaving.failure != 0) return data_failed(args, leaving.failure, &leaving.errmsg);
+    int code = leaving.failure == 0 ? 0 : data_failed(args, leaving.failure, &leaving.errmsg);
+    if (leaving.candidates.len > 0)
+        fprintf(cli->err, "%.*s", (int)leaving.candidates.len, leaving.candidates.at);
+    buf_close(&leaving.candidates);
+    if (code != 0) return code;
     tell(&leaving, cli->out);
     return cli_finish(cli, CLI_DONE);
 }
@@ -86,7 +102,7 @@ static int run_export(const struct args *args)
 {
     for (size_t i = 0; i < args->options_count; i++) {
         const char *name = args->options[i].spec->name;
-        if (!slice_has_word(slice_of("private files without-files"), slice_from(name)))
+        if (!slice_has_word(slice_of("private room files without-files"), slice_from(name)))
             return args_error(args, "--%s is not for 'slack', which reads a backup", name);
     }
     return args_check_verb(args, "BACKUP DIR") != 0 ? CLI_USAGE : export_slack(args);
@@ -111,7 +127,7 @@ static const struct cli_command *choose(int argc, char *const *argv)
 
 const struct cli_command export_any_command = {
     .name = "export",
-    .arguments = "FILE [--files DIR] [--prune] [--stale] | slack BACKUP DIR [--private]",
+    .arguments = "FILE [--files DIR] [--prune] [--stale] | slack BACKUP DIR [options]",
     .summary = "writes a node's history as NDJSON, or a backup in Slack's layout",
     .help =
         "Each line is one event in JSON, as in GET /api/events?kinds=all. The export has every\n"
@@ -122,6 +138,7 @@ const struct cli_command export_any_command = {
         "With slack, the command needs no node. It writes the people, public rooms, messages and\n"
         "files of BACKUP into DIR, which must be empty or missing. BACKUP, --files and\n"
         "--without-files are as for 'livetea restore'. After an error nothing stays on disk.\n"
+        "With --room, DIR has only those rooms, to hand them over or to bring deleted ones back.\n"
         "Exit: 0 done, 1 refused or not written, 2 bad option, 3 BACKUP cannot be used, 4 no node\n"
         "could be reached.",
     COMMAND_OPTIONS(export_options),

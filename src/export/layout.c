@@ -1,8 +1,13 @@
 /* Slack's layout: the lists of users and rooms, ROOM/DAY.json, and __uploads/ID/NAME. */
+#include <stdlib.h>
+
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/mem.h"
+#include "base/sorted.h"
 #include "base/text.h"
 #include "chat/all_accounts.h"
+#include "chat/markup/people.h"
 #include "chat/ts.h"
 #include "export/leaving.h"
 
@@ -17,10 +22,12 @@ static void end_object(struct leaving *leaving, FILE *file)
     struct buf *out = leaving->writer.out;
     buf_add(out, slice_of("}\n"));
     /* A forwarded message is a link, which may have the key of a private room. */
-    for (size_t at = 0; !leaving->takes_private && at + HEX_ID_LEN < out->len; at++)
-        if (out->at[at] == '~' &&
-            chat_find_room(&leaving->chat, slice_make(out->at + at, HEX_ID_LEN)) != NULL)
+    for (size_t at = 0; at + HEX_ID_LEN < out->len; at++) {
+        struct slice key = slice_make(out->at + at, HEX_ID_LEN);
+        if (out->at[at] == '~' && !chosen_has(leaving, key) &&
+            chat_find_room(&leaving->chat, key) != NULL)
             memset(out->at + at + 1, '0', HEX_ID_LEN - 1);
+    }
     if (file != NULL) folder_write(leaving, file, slice_from(ftell(file) == 0 ? "[" : ","));
     folder_write(leaving, file, buf_slice(out));
     buf_reset(out);
@@ -50,6 +57,8 @@ static void write_user(struct leaving *leaving, const struct sender_id *id, stru
     const struct account *account = accounts_find(leaving->writer.accounts, id);
     struct account user = account != NULL ? *account : (struct account){.id = *id};
     text_copy(user.name, sizeof user.name, account != NULL ? account_name(account) : name);
+    /* No room shows these. */
+    if (leaving->has_choice) user.full_name[0] = user.email[0] = user.address[0] = '\0';
     leaving->users_count++;
     if (user.login[0] == '\0')
         snprintf(user.login, sizeof user.login, "user-%zu", leaving->users_count);
@@ -58,6 +67,75 @@ static void write_user(struct leaving *leaving, const struct sender_id *id, stru
     if (email.len > 0) json_add_text(leaving->writer.out, "email", email);
     buf_add_char(leaving->writer.out, '}');
     end_object(leaving, leaving->users);
+}
+
+static void write_mentioned(void *owner, const struct part *part)
+{
+    if (part->person != NULL) write_user(owner, &part->person->id, slice_of(""));
+}
+
+/* Hides the names of other rooms in a writable text. Fills an empty buffer for add_hidden. */
+static void hide_names(const struct leaving *leaving, struct wording wording, struct buf *places)
+{
+    buf_add_char(places, '[');
+    hidden_names_hide(&leaving->others, leaving->chat.accounts, wording, places);
+    buf_add_char(places, ']');
+}
+
+static void add_hidden(struct buf *out, const struct buf *places)
+{
+    if (slice_is(buf_slice(places), "[]")) return;
+    json_add_key(out, "livetea_hidden");
+    buf_add(out, buf_slice(places));
+}
+
+/* ---- members ---- */
+
+struct leaving_member {
+    struct room_id room; /* first, for id_compare */
+    const struct account *account;
+};
+
+static int by_room(const void *left, const void *right)
+{
+    const struct leaving_member *a = left, *b = right;
+    int order = id_compare(&a->room, &b->room);
+    return order != 0 ? order : id_compare(&a->account->id, &b->account->id);
+}
+
+/* A room does not show its deactivated members, so a choice of rooms leaves them out. */
+static void list_members(struct leaving *leaving)
+{
+    const struct accounts *accounts = leaving->chat.accounts;
+    size_t size = 0;
+    for (size_t i = 0; i < accounts_count(accounts); i++) {
+        const struct account *account = accounts_at(accounts, i);
+        if (leaving->has_choice && !account->is_active) continue;
+        for (size_t k = 0; k < account->memberships_count; k++) {
+            leaving->members =
+                mem_room(leaving->members, leaving->members_count, &size, sizeof *leaving->members);
+            leaving->members[leaving->members_count++] =
+                (struct leaving_member){account->memberships[k].room, account};
+        }
+    }
+    if (size > 0)
+        qsort(leaving->members, leaving->members_count, sizeof *leaving->members, by_room);
+}
+
+/* Appends the ids of the room's members, and lists them as users. */
+static void take_members(struct leaving *leaving, const struct room_card *card, struct buf *ids)
+{
+    const struct leaving_member *all = leaving->members;
+    size_t place = sorted_place(&card->id, all, leaving->members_count, sizeof *all, id_compare);
+    buf_add(ids, card->state.people);
+    if (ids->len == sizeof(struct sender_id))
+        buf_add(ids, card->state.people); /* importers expect two */
+    for (; !card_is_direct(card) && place < leaving->members_count &&
+           id_compare(&all[place].room, &card->id) == 0;
+         place++)
+        buf_append(ids, &all[place].account->id, sizeof(struct sender_id));
+    for (size_t at = 0; at < ids->len; at += sizeof(struct sender_id))
+        write_user(leaving, (const void *)(ids->at + at), slice_of(""));
 }
 
 /* ---- rooms ---- */
@@ -96,22 +174,28 @@ static void write_room(struct leaving *leaving, FILE *file, struct slice key)
     if (leaving_load(leaving, table_get(&leaving->descriptions, key), &described) &&
         leaving_is_purged(leaving, &described))
         card.state.description.len = 0;
+    LOCAL_BUF(members, SIZE_MAX / 2);
+    LOCAL_BUF(description, CHAT_TEXT_MAX);
+    LOCAL_BUF(hidden, SIZE_MAX / 2);
+    take_members(leaving, &card, &members);
+    if (leaving->has_choice && table_get(&leaving->listed, sender_key(&card.state.creator)) == 0)
+        card.state.creator = (struct sender_id){{0}};
+    buf_add(&description, card.state.description);
+    card.state.description = buf_slice(&description);
+    hide_names(leaving, (struct wording){.text = card.state.description}, &hidden);
     slack_begin_channel(writer, NULL, &card);
+    add_hidden(writer->out, &hidden);
+    if (leaving->has_choice) /* only an export with this member brings a room back */
+        slack_write_ts(writer->out, "livetea_until",
+                       (int64_t)table_get(&leaving->last_times, key) * 1000);
     if (leaving_load(leaving, table_get(&leaving->rooms, key), &first))
         json_add_i64(writer->out, "created", first.at_ms / 1000);
     json_add_text(writer->out, "livetea_name", room_state_name(&card.state, key));
     json_add_text(writer->out, "livetea_topic", card.state.description);
     json_add_bool(writer->out, "livetea_announcement", card.state.is_announcement);
     json_open_array(writer->out, "members");
-    if (card.state.people.len == sizeof(struct sender_id)) /* importers expect two */
-        slack_write_user_id(writer, NULL, (const void *)card.state.people.at);
-    for (size_t at = 0; at < card.state.people.len; at += sizeof(struct sender_id))
-        slack_write_user_id(writer, NULL, (const void *)(card.state.people.at + at));
-    for (size_t i = 0; !card_is_direct(&card) && i < accounts_count(writer->accounts); i++) {
-        const struct account *account = accounts_at(writer->accounts, i);
-        if (account_membership(account, &card.id) != NULL)
-            slack_write_user_id(writer, NULL, &account->id);
-    }
+    for (size_t at = 0; at < members.len; at += sizeof(struct sender_id))
+        slack_write_user_id(writer, NULL, (const void *)(members.at + at));
     buf_add_char(writer->out, ']');
     end_object(leaving, file);
     leaving->rooms_count++;
@@ -130,7 +214,8 @@ static void write_rooms(struct leaving *leaving, enum list list)
     FILE *file = is_wanted ? folder_create(leaving, list_names[list]) : NULL;
     for (const struct chat_room *room = leaving->chat.rooms; room != NULL; room = room->hh.next) {
         if (room->is_deleted || list_of(room) != list) continue;
-        if (is_wanted) write_room(leaving, file, chat_room_name(room));
+        if (chosen_has(leaving, chat_room_name(room)))
+            write_room(leaving, file, chat_room_name(room));
         leaving->private_count += list != CHANNELS;
     }
     folder_close(leaving, end_array(leaving, file));
@@ -177,7 +262,39 @@ static void write_reactors(struct leaving *leaving, const struct reaction *react
     struct event event;
     for (size_t i = 0; i < reaction->people; i++)
         if (leaving_load(leaving, table_get(&leaving->reactors, sender_key(&ids[i])), &event))
-            write_user(leaving, &ids[i], event.sender);
+            write_user(leaving, &ids[i],
+                       chosen_has(leaving, event.room) ? event.sender : slice_of(""));
+}
+
+/* Reads a message with its changes into two empty buffers, which keep it valid and writable.
+ * Returns false if the export does not have it. */
+static bool read_whole(struct leaving *leaving, uint64_t number, struct event *message,
+                       struct buf *bytes, struct buf *changes)
+{
+    if (!leaving_read(leaving, number, message)) return false;
+    /* This takes over the message's bytes, which the next read would overwrite. */
+    *bytes = leaving->spool.loaded;
+    buf_init(&leaving->spool.loaded, bytes->max);
+    if (!leaving_changes(leaving, message, changes)) return false;
+    message->changes = buf_slice(changes);
+    return true;
+}
+
+/* Other programs show the quote as an attachment. Our import reads only livetea_quote_ts. */
+static void add_quote(struct leaving *leaving, const struct room_card *card, uint64_t number)
+{
+    struct event quoted;
+    struct changes changes;
+    LOCAL_BUF(bytes, 0);
+    LOCAL_BUF(value, SIZE_MAX / 2);
+    if (!read_whole(leaving, number, &quoted, &bytes, &value) ||
+        !changes_read(&changes, quoted.changes) || changes.is_removed)
+        return;
+    struct wording wording = changes_wording(&changes, &quoted);
+    hidden_names_hide(&leaving->others, leaving->chat.accounts, wording, NULL);
+    quoted.body = wording.text;
+    quoted.mentions = wording.mentions;
+    slack_write_quote(&leaving->writer, card, &quoted);
 }
 
 /* Adds what mrkdwn cannot express, for our own import. */
@@ -186,7 +303,6 @@ static void add_original(struct leaving *leaving, const struct event *message,
 {
     struct buf *out = leaving->writer.out;
     struct event quoted;
-    json_add_hex(out, "livetea_id", &message->id, sizeof message->id);
     if (leaving_read(leaving, message->about, &quoted))
         slack_write_ts(out, "livetea_quote_ts", ts_of(&quoted));
     size_t start = out->len;
@@ -220,8 +336,17 @@ static void write_message(struct leaving *leaving, FILE *file, const struct room
         write_reactors(leaving, &changes.reactions[i]);
     for (struct slice rest = message->files; !changes.is_removed && file_list_next(&rest, &upload);)
         if (!upload.is_preview) write_upload(leaving, message, &upload);
+    struct wording wording = changes_wording(&changes, message);
+    LOCAL_BUF(hidden, SIZE_MAX / 2);
+    if (leaving->has_choice)
+        wording_read(&wording, writer->accounts, NULL, write_mentioned, leaving);
+    hide_names(leaving, wording, &hidden);
     slack_begin_message(writer, NULL, message);
-    if (!changes.is_removed) add_original(leaving, message, changes_wording(&changes, message));
+    add_hidden(writer->out, &hidden);
+    if (!changes.is_removed || leaving->has_choice) /* by this id, a merge finds the original */
+        json_add_hex(writer->out, "livetea_id", &message->id, sizeof message->id);
+    if (!changes.is_removed) add_original(leaving, message, wording);
+    if (!changes.is_removed) add_quote(leaving, card, message->about);
     if (changes.is_pinned) {
         json_open_array(writer->out, "pinned_to");
         slack_write_room_id(writer, NULL, card);
@@ -245,19 +370,22 @@ static size_t write_day(struct leaving *leaving, size_t place)
     const struct spool_item *items = leaving->spool.items, *first = &items[place];
     FILE *file = NULL;
     struct room_card card;
+    struct event start; /* of the room; an earlier room with its key has another one */
+    bool is_wanted =
+        !leaving->has_choice ||
+        (leaving_load(leaving, first->room, &start) && chosen_has(leaving, start.room) &&
+         table_get(&leaving->rooms, start.room) == first->room);
     LOCAL_BUF(name, PATH_SIZE);
     for (; place < leaving->spool.count && items[place].at_us == first->at_us &&
            items[place].room == first->room;
          place++) {
         struct event message, parent;
         progress_tell(&leaving->progress, place, leaving->spool.count);
-        if (!leaving_read(leaving, items[place].order, &message)) continue;
-        /* This takes over the message's bytes, which the next read would overwrite. */
-        __attribute__((cleanup(buf_close))) struct buf bytes = leaving->spool.loaded;
-        buf_init(&leaving->spool.loaded, bytes.max);
+        LOCAL_BUF(bytes, 0);
         LOCAL_BUF(changes, SIZE_MAX / 2);
-        if (!leaving_changes(leaving, &message, &changes)) continue;
-        message.changes = buf_slice(&changes);
+        if (!is_wanted) continue;
+        leaving->sent_count++;
+        if (!read_whole(leaving, items[place].order, &message, &bytes, &changes)) continue;
         if (message.is_broadcast)
             message.is_broadcast = leaving_read(leaving, message.thread, &parent);
         if (file == NULL) {
@@ -282,7 +410,8 @@ void layout_write(struct leaving *leaving)
     leaving->writer.add_path = add_upload_path;
     leaving->files.on_piece = on_piece;
     leaving->files.owner = leaving;
-    for (size_t i = 0; i < accounts_count(accounts); i++)
+    list_members(leaving);
+    for (size_t i = 0; !leaving->has_choice && i < accounts_count(accounts); i++)
         if (accounts_at(accounts, i)->role != ROLE_OPERATOR)
             write_user(leaving, &accounts_at(accounts, i)->id, slice_of(""));
     for (enum list list = CHANNELS; list <= USERS; list++)

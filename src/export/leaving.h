@@ -4,6 +4,7 @@
  * spool, and memory has only a small row for each event. One thread.
  */
 #pragma once
+#include "import/hidden_names.h"
 #include "import/spool.h"
 #include "import/table.h"
 #include "offline/backup_reader.h"
@@ -14,7 +15,12 @@ extern const struct cli_command export_any_command;
 
 struct leaving {
     const char *dir;
-    bool takes_private;
+    bool takes_private;  /* their events are kept */
+    bool has_choice;     /* --room names the rooms */
+    struct table chosen; /* their keys */
+    struct hidden_names
+        others;            /* with a choice: all names except the present ones of those rooms */
+    struct buf candidates; /* lines that follow the error about an unclear --room */
     struct backup_reader backup;
     struct chat chat;
     struct data_files files;
@@ -26,22 +32,32 @@ struct leaving {
     struct leaving_row *rows; /* by number */
     size_t rows_size;
     struct table rooms, descriptions; /* a room -> its first event, and its last description */
+    struct table last_times;          /* a room -> the time of its last event */
     struct table purges, reactors;    /* a sender -> their last purge, and their last reaction */
 
     struct slack_writer writer;
-    struct table names;  /* a folded name in `dir` -> the value of its room in `rooms` */
-    struct table listed; /* the ids of the users and uploads that are written */
+    struct table names;             /* a folded name in `dir` -> the value of its room in `rooms` */
+    struct table listed;            /* the ids of the users and uploads that are written */
+    struct leaving_member *members; /* of all rooms, sorted by room */
+    size_t members_count;
     FILE *users, *upload;
     struct buf made; /* the paths that it has created in `dir`, each between zero bytes */
     bool has_made_dir;
     uint64_t allowed; /* bytes until the next check of the disk's reserve */
-    size_t users_count, rooms_count, private_count, messages_count;
+    size_t users_count, rooms_count, private_count, messages_count, sent_count;
 };
 
 static inline struct slice sender_key(const struct sender_id *id)
 {
     return slice_make(id, sizeof *id);
 }
+
+/* ---- chosen.c ---- */
+
+/* Finds the rooms of each --room, after the backup is read. Returns 0 or ERR_NOT_FOUND. */
+int chosen_find(struct leaving *leaving, const struct args *args);
+/* Does the export have the room with this key? */
+bool chosen_has(const struct leaving *leaving, struct slice key);
 
 /* ---- messages.c ---- */
 

@@ -29,6 +29,7 @@ int leaving_take(void *owner, const struct event *event, struct shared *bytes)
         *table_at(&leaving->reactors, sender_key(&event->sender_id)) = number;
     if (event->kind == EVENT_ROOM_DESCRIBED)
         *table_at(&leaving->descriptions, event->room) = number;
+    *table_at(&leaving->last_times, event->room) = (uint64_t)event->at_ms;
     uint64_t *room = table_at(&leaving->rooms, event->room);
     if (*room == 0) *room = number;
     struct spool_item item = {.at_us = (event->at_ms - event->at_ms % DAY_IN_MS) * 1000,

@@ -12,6 +12,7 @@ struct gathering {
     struct room *room;   /* NULL in an unlisted folder */
     struct slice folder; /* of the last day */
     struct buf bytes, part;
+    struct fate fate; /* of the message that is converted; zeros unless it returns */
     struct buf early; /* a struct early for each such message */
 };
 
@@ -43,6 +44,18 @@ static bool is_notice(struct slice subtype)
 
 /* ---- the parts of a message ---- */
 
+/* The typed text has the name of each person whom it mentions. */
+static bool names_erased(const struct import *import, const struct json *mentions)
+{
+    for (size_t i = 0; import->is_return && i < json_count(mentions); i++) {
+        const struct person *person = people_find(import, json_text(json_at(mentions, i), "user"));
+        const struct account *account =
+            person == NULL ? NULL : accounts_find(import->past.chat.accounts, &person->id);
+        if (account != NULL && account->is_erased) return true;
+    }
+    return false;
+}
+
 static void add_text(struct import *import, struct buf *out, const struct json *message,
                      struct slice subtype)
 {
@@ -50,8 +63,13 @@ static void add_text(struct import *import, struct buf *out, const struct json *
     struct slice typed = json_text(message, "livetea_text");
     if (slice_is(subtype, "tombstone")) {
         buf_add(out, slice_of("This message was deleted."));
-    } else if (typed.len > 0 && !text_has_controls(typed)) {
+    } else if (typed.len > 0 && !text_has_controls(typed) &&
+               !names_erased(import, json_get(message, "livetea_mentions"))) {
         buf_add(out, typed);
+        hidden_names_restore(&import->hidden, json_get(message, "livetea_hidden"), out->at,
+                             out->len);
+    } else if (json_get(message, "livetea_quote_ts") != NULL) { /* without the quote's attachment */
+        texts_add_mrkdwn(import, out, json_text(message, "text"));
     } else if (slice_is(subtype, "file_comment") && json_get(message, "comment") != NULL) {
         texts_add_mrkdwn(import, out, json_text(json_get(message, "comment"), "comment"));
     } else if (slice_is(subtype, "file_share") && file != NULL) {
@@ -113,7 +131,7 @@ static struct person *author_of(const struct gathering *gathering, const struct 
     const struct room *room = gathering->room;
     const struct json *comment =
         slice_is(subtype, "file_comment") ? json_get(message, "comment") : NULL;
-    if (room->kind == ROOM_DIRECT && room->members_count > 0 &&
+    if (room->kind == ROOM_DIRECT && room->members_count > 0 && !import->is_return &&
         (slice_is(subtype, "tombstone") || slice_is(subtype, "huddle_thread"))) {
         struct person *caller =
             people_find(import, json_text(json_get(message, "room"), "created_by"));
@@ -160,12 +178,20 @@ static bool add_content(struct gathering *gathering, const struct json *message,
     const struct json *old_file = json_get(message, "file");
     bool is_comment = slice_is(subtype, "file_comment"), is_gone = slice_is(subtype, "tombstone");
     spool_add_text(&gathering->bytes, json_text(old_file, "id"));
-    add_text(gathering->import, part, message, subtype);
+    bool is_replaced = gathering->fate.edited_us != 0 && !is_gone;
+    if (is_replaced)
+        buf_add(part,
+                slice_of("_This message was edited after the backup, and its text is lost._"));
+    else
+        add_text(gathering->import, part, message, subtype);
     bool has_text = !text_blank(buf_slice(part));
     if (!has_text) buf_reset(part);
-    if (has_text && author->role == ROLE_BOT) add_tool_name(part, message, author);
+    if (has_text && author->role == ROLE_BOT && !gathering->import->is_return)
+        add_tool_name(part, message, author);
     end_part(gathering);
-    add_mentions(gathering->import, part, json_get(message, "livetea_mentions"));
+    const struct json *mentions = json_get(message, "livetea_mentions");
+    if (!is_replaced && !is_gone && !names_erased(gathering->import, mentions))
+        add_mentions(gathering->import, part, mentions);
     end_part(gathering);
     if (is_comment || is_gone)
         old_file = NULL;
@@ -197,10 +223,21 @@ static int skip_with_files(struct gathering *gathering, const struct json *messa
     return skip(gathering, reason, at_us);
 }
 
+static int skip_known(struct gathering *gathering, const struct json *message)
+{
+    add_files(&gathering->part, message);
+    uploads_note_seen(gathering->import, buf_slice(&gathering->part));
+    buf_reset(&gathering->part);
+    gathering->import->report.counts.skipped[SKIP_KNOWN]++;
+    return 0;
+}
+
 /* Returns 0 if the message was not edited. */
-static int64_t edit_time(const struct json *message, int64_t at_us)
+static int64_t edit_time(const struct gathering *gathering, const struct json *message,
+                         int64_t at_us)
 {
     int64_t edited_us = slack_time_us(json_text(json_get(message, "edited"), "ts"));
+    if (gathering->fate.edited_us != 0) edited_us = gathering->fate.edited_us;
     return edited_us != 0 && edited_us < at_us ? at_us : edited_us;
 }
 
@@ -209,18 +246,22 @@ static bool convert(struct gathering *gathering, const struct json *message,
                     const struct person *author, int64_t at_us)
 {
     struct buf *bytes = &gathering->bytes;
-    struct slice subtype = json_text(message, "subtype");
+    const struct fate *fate = &gathering->fate;
+    struct slice subtype =
+        fate->is_tombstone ? slice_of("tombstone") : json_text(message, "subtype");
     int64_t thread_us = slack_time_us(json_text(message, "thread_ts"));
     unsigned flags = slice_is(subtype, "thread_broadcast") ? IS_BROADCAST : 0;
     if (slice_is(subtype, "file_comment")) flags = IS_FILE_COMMENT;
-    if (json_count(json_get(message, "pinned_to")) > 0) flags |= IS_PINNED;
+    if (fate->original != 0 ? fate->is_pinned : json_count(json_get(message, "pinned_to")) > 0)
+        flags |= IS_PINNED;
     if (slice_is(subtype, "tombstone")) flags = IS_TOMBSTONE;
     buf_reset(bytes);
     spool_add_number(bytes, author->place);
     spool_add_number(bytes, flags);
     spool_add_number(bytes, thread_us == at_us ? 0 : (uint64_t)thread_us);
-    spool_add_number(bytes, (uint64_t)edit_time(message, at_us));
+    spool_add_number(bytes, (uint64_t)edit_time(gathering, message, at_us));
     spool_add_number(bytes, (uint64_t)slack_time_us(json_text(message, "livetea_quote_ts")));
+    spool_add_number(bytes, fate->original);
     return add_content(gathering, message, subtype, author);
 }
 
@@ -280,17 +321,26 @@ static int take_message(struct gathering *gathering, const struct json *message,
                         struct slice subtype, int64_t at_us)
 {
     struct import *import = gathering->import;
-    if (would_double(gathering, message, at_us))
+    if (import->is_return) {
+        gathering->fate = returns_fate(import, gathering->room, message);
+        if (gathering->fate.reason == SKIP_KNOWN) return skip_known(gathering, message);
+        if (gathering->fate.reason != REASONS)
+            return skip_with_files(gathering, message, gathering->fate.reason, at_us);
+    } else if (would_double(gathering, message, at_us)) {
         return errmsg_fail(&import->errmsg, ERR_DATA,
                            "the export was made from the backup's chat or a copy of it, so a merge "
-                           "would add its messages a second time. Import it without --backup");
+                           "would add its messages a second time. Import it without --backup. "
+                           "To bring a deleted room back, export it with --room");
+    }
     if (import->failure != 0) return import->failure;
     struct person *author = author_of(gathering, message, subtype);
     if (author == NULL) return skip_with_files(gathering, message, SKIP_REJECTED, at_us);
     import->lacks_login = false;
     if (!convert(gathering, message, author, at_us)) return skip(gathering, SKIP_EMPTY, at_us);
     room_note_writer(gathering->room, author);
-    struct spool_item item = {.at_us = edit_time(message, at_us),
+    if (import->is_return)
+        import->past.rows[gathering->fate.original].returns_to = gathering->room->place + 1;
+    struct spool_item item = {.at_us = edit_time(gathering, message, at_us),
                               .room = gathering->room->place,
                               .kind = SPOOL_EDIT,
                               .order = (uint32_t)import->spool.count};
@@ -299,7 +349,10 @@ static int take_message(struct gathering *gathering, const struct json *message,
     item.kind = SPOOL_MESSAGE;
     int rv = spool_store(&import->spool, spool_add(&import->spool, item),
                          buf_slice(&gathering->bytes), &import->errmsg);
-    return rv == 0 && import->lacks_login ? keep_early(gathering, message, author) : rv;
+    /* Nobody gets a login in a chat that only gets rooms back. */
+    return rv == 0 && import->lacks_login && !import->is_return
+               ? keep_early(gathering, message, author)
+               : rv;
 }
 
 static int on_record(void *owner, const struct json *record)

@@ -8,6 +8,7 @@
 #include "chat/account_rules.h"
 #include "chat/all_accounts.h"
 #include "import/import.h"
+#include "slack/ids.h"
 
 enum { PEOPLE_MAX = ACCOUNTS_MAX - 1 }; /* the operator has an account, too */
 
@@ -38,8 +39,14 @@ struct person *people_get(struct import *import, struct slice id)
     }
     /* Release 0.3.0 kept no Slack ids, but gave people the same account ids. */
     const struct accounts *accounts = import->past.chat.accounts;
-    if (!known_take_account(person, accounts_find_slack(accounts, slice_from(person->slack_id))))
-        (void)known_take_account(person, accounts_find(accounts, &person->id));
+    if (known_take_account(person, accounts_find_slack(accounts, slice_from(person->slack_id))))
+        return person;
+    if (import->is_return) (void)slack_read_hex_id(id, "U", &person->id, sizeof person->id);
+    if (known_take_account(person, accounts_find(accounts, &person->id)) || !import->is_return)
+        return person;
+    /* The sender had no account, and gets none. */
+    person->is_known = true;
+    text_copy(person->login, sizeof person->login, slice_of("visitor"));
     return person;
 }
 

@@ -35,7 +35,11 @@ static bool take_link(struct import *import, struct slice *rest, struct slice *d
         return false;
     const struct room_card *card = catalog_find(import->past.chat.catalog, buf_slice(&name));
     *rest = slice_skip(*rest, (size_t)(digits->at - rest->at) + digits->len);
-    return card != NULL && slice_equal(card->key, event.room);
+    const struct past_row *row = &import->past.rows[number];
+    if (row->copy == 0) return card != NULL && slice_equal(card->key, event.room);
+    /* The message has returned, perhaps to a chat without accounts, which has no catalog. */
+    return slice_is(card != NULL ? card->key : buf_slice(&name),
+                    import->rooms[row->returns_to - 1]->key);
 }
 
 static void move_mentions(struct buf *list, size_t after, size_t by)
@@ -56,7 +60,8 @@ void renumber_links(struct import *import, struct slice text, struct buf *out, s
         buf_add(out, slice_first(text, (size_t)(digits.at - text.at)));
         size_t start = out->len;
         (void)slice_to_u64(digits, &number);
-        buf_add_u64(out, past_new_number(&import->past, number));
+        uint64_t copy = import->past.rows[number].copy;
+        buf_add_u64(out, copy != 0 ? copy : past_new_number(&import->past, number));
         if (mentions != NULL) move_mentions(mentions, start, out->len - start - digits.len);
         text = rest;
     }

@@ -274,9 +274,13 @@ static int on_room(void *owner, const struct json *json)
     room->turn = import->turn;
     struct slice title = json_text(json, "livetea_name"), topic = json_text(json, "livetea_topic");
     room->slack_name = copy_of(title.len > 0 ? title : name, FOLDER_MAX);
+    if (import->is_return) text_copy(room->name, sizeof room->name, title);
     room->has_typed_topic = topic.len > 0;
     room->topic =
         topic.len > 0 ? copy_of(topic, TOPIC_BYTES_MAX) : topic_of(is_direct ? NULL : json);
+    hidden_names_restore(&import->hidden, json_get(json, "livetea_hidden"), room->topic,
+                         strlen(room->topic));
+    room->until_ms = slack_time_us(json_text(json, "livetea_until")) / 1000;
     room->is_archived = room->kind != ROOM_DIRECT && json_flag(json, "is_archived");
     room->is_general = json_flag(json, "is_general");
     room->is_announcement = !is_direct && json_flag(json, "livetea_announcement");

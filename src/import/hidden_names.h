@@ -1,0 +1,28 @@
+/* Hides the names of other rooms in the texts of an export with --room, and restores them.
+ *
+ * A name is hidden where it refers to a room: after "#", as a group's mention, and in a link. It
+ * becomes as many "x" as it has bytes, so that the offsets of mentions stay right. The member
+ * `livetea_hidden` has each place and a hash, from which the same chat finds the name again. Pure.
+ */
+#pragma once
+#include "base/json.h"
+#include "chat/chat.h"
+#include "import/table.h"
+
+struct hidden_names {     /* begins as zeros */
+    struct table by_hash; /* each value is an offset in `names` + 1; 0 = the name is not hidden */
+    struct buf names;     /* each ends with a zero byte */
+};
+
+/* Lists the keys and aliases of all rooms, also of deleted ones. */
+void hidden_names_list(struct hidden_names *hidden, const struct chat *chat);
+void hidden_names_drop(struct hidden_names *hidden, struct slice name);
+void hidden_names_close(struct hidden_names *hidden);
+
+/* Overwrites the listed names in the wording's text, which must be writable. Appends an object for
+ * each to `places`, which has an open array, or is NULL. */
+void hidden_names_hide(const struct hidden_names *hidden, const struct accounts *accounts,
+                       struct wording wording, struct buf *places);
+/* Writes the names back into a text, as far as they are listed. */
+void hidden_names_restore(const struct hidden_names *hidden, const struct json *places, char *text,
+                          size_t len);
