@@ -7,6 +7,7 @@
 #include "chat/all_accounts.h"
 #include "chat/look_counts.h"
 #include "chat/markup/names.h"
+#include "chat/name_index.h"
 #include "chat/permissions.h"
 #include "chat/stand_ins.h"
 
@@ -33,6 +34,7 @@ struct room_size {
 
 struct accounts {
     atomic_uint references;
+    struct name_index *index;          /* borrowed; usually NULL */
     const struct account *of_operator; /* one of the entries, or NULL */
     struct room_size *rooms;           /* sorted by room; owned */
     size_t rooms_count;
@@ -123,6 +125,7 @@ static struct accounts *make_writable(struct accounts *accounts)
         copy->entries[copy->count] = accounts->entries[copy->count];
         shared_ref(copy->entries[copy->count].account);
     }
+    if (accounts != NULL) copy->index = accounts->index;
     accounts_unref(accounts);
     return copy;
 }
@@ -254,6 +257,7 @@ struct account_erasures accounts_apply(struct accounts **accounts, const struct 
             struct shared *after =
                 account_apply(accounts_find(*accounts, id), id, event, &erasures);
             if (after != NULL) accounts_put(accounts, after);
+            if (after != NULL && is_account_kind(event->kind)) accounts_add_to_index(*accounts, id);
         }
     }
     return erasures;
@@ -305,6 +309,51 @@ struct accounts *accounts_of_list(struct slice list)
         accounts_put(&accounts, bytes);
     }
     return accounts;
+}
+
+/* ---- the index ---- */
+
+void accounts_add_to_index(const struct accounts *accounts, const struct sender_id *id)
+{
+    if (accounts->index == NULL) return;
+    const struct entry *entry = find_entry(accounts, id);
+    uint64_t hashes[3 + 2 * CALLS] = {entry->login_look, entry->name_look, entry->slack_hash};
+    memcpy(hashes + 3, entry->calls, sizeof entry->calls);
+    memcpy(hashes + 3 + CALLS, entry->folded, sizeof entry->folded);
+    for (size_t i = 0; i < sizeof hashes / sizeof *hashes; i++)
+        if (hashes[i] != 0) name_index_add(accounts->index, hashes[i], id);
+}
+
+void accounts_use_index(struct accounts **accounts, struct name_index *index)
+{
+    struct accounts *table = *accounts = make_writable(*accounts);
+    table->index = index;
+    for (size_t i = 0; i < table->count; i++)
+        accounts_add_to_index(table, &table->entries[i].id);
+}
+
+struct candidates { /* the entries that may have one of these hashes; without an index, all */
+    const uint64_t *hashes;
+    size_t count, place;
+};
+
+static const struct entry *next_in_index(const struct accounts *accounts, struct candidates *rest)
+{
+    for (; rest->count > 0; rest->hashes++, rest->count--, rest->place = 0) {
+        const struct sender_id *id;
+        while ((id = name_index_at(accounts->index, *rest->hashes, rest->place++)) != NULL) {
+            const struct entry *entry = find_entry(accounts, id); /* only a copy may have it */
+            if (entry != NULL) return entry;
+        }
+    }
+    return NULL;
+}
+
+static inline const struct entry *next_entry(const struct accounts *accounts,
+                                             struct candidates *rest)
+{
+    if (accounts != NULL && accounts->index != NULL) return next_in_index(accounts, rest);
+    return rest->place < accounts_count(accounts) ? &accounts->entries[rest->place++] : NULL;
 }
 
 /* ---- reading the table ---- */
@@ -403,10 +452,10 @@ const struct account *accounts_find_identity(const struct accounts *accounts, st
 const struct account *accounts_find_slack(const struct accounts *accounts, struct slice id)
 {
     uint64_t hash = hash_fnv1a(id);
-    for (size_t i = 0; id.len > 0 && i < accounts_count(accounts); i++) {
-        if (accounts->entries[i].slack_hash == hash &&
-            slice_is(id, accounts_at(accounts, i)->slack_id))
-            return accounts_at(accounts, i);
+    struct candidates rest = {.hashes = &hash, .count = 1};
+    for (const struct entry *entry; id.len > 0 && (entry = next_entry(accounts, &rest)) != NULL;) {
+        if (entry->slack_hash == hash && slice_is(id, account_of(entry->account)->slack_id))
+            return account_of(entry->account);
     }
     return NULL;
 }
@@ -449,8 +498,9 @@ const struct account *accounts_find_name(const struct accounts *accounts, struct
 {
     if (accounts_count(accounts) == 0) return NULL;
     uint64_t look = look_of(name);
-    for (size_t i = 0; i < accounts->count; i++)
-        if (accounts->entries[i].login_look == look) return accounts_at(accounts, i);
+    struct candidates rest = {.hashes = &look, .count = 1};
+    for (const struct entry *entry; (entry = next_entry(accounts, &rest)) != NULL;)
+        if (entry->login_look == look) return account_of(entry->account);
     return NULL;
 }
 
@@ -555,15 +605,21 @@ size_t accounts_find_called(const struct accounts *accounts, const struct accoun
 {
     bool sieve[SIEVE_SIZE] = {false}; /* spares most entries the comparison with each end */
     size_t best = 0;
+    uint64_t hashes[2 * NAME_CODE_POINTS_MAX];
+    struct candidates rest = {.hashes = hashes, .count = 2 * count};
     *person = NULL;
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         sieve[ends[i].hash % SIEVE_SIZE] = sieve[ends[i].folded % SIEVE_SIZE] = true;
-    for (size_t i = 0; i < accounts_count(accounts); i++) {
-        size_t rank = 2 * rank_of(&accounts->entries[i], ends, count, sieve);
+        hashes[2 * i] = ends[i].hash;
+        hashes[2 * i + 1] = ends[i].folded;
+    }
+    for (const struct entry *entry; (entry = next_entry(accounts, &rest)) != NULL;) {
+        size_t rank = 2 * rank_of(entry, ends, count, sieve);
         if (rank == 0) continue;
-        if (account_membership(accounts_at(accounts, i), room) != NULL) rank++;
-        if (rank < best || !reader_sees_person(reader, accounts_at(accounts, i))) continue;
-        *person = rank > best ? accounts_at(accounts, i) : NULL;
+        const struct account *account = account_of(entry->account);
+        if (account_membership(account, room) != NULL) rank++;
+        if (rank < best || account == *person || !reader_sees_person(reader, account)) continue;
+        *person = rank > best ? account : NULL;
         best = rank;
     }
     return best / 2 / GRADES;
@@ -597,9 +653,10 @@ const struct account *accounts_find_namesake(const struct accounts *accounts,
                                              const struct account *except)
 {
     uint64_t look = look_of(name);
-    for (size_t i = 0; i < accounts_count(accounts); i++) {
-        if (accounts->entries[i].name_look != look) continue;
-        const struct account *account = accounts_at(accounts, i);
+    struct candidates rest = {.hashes = &look, .count = 1};
+    for (const struct entry *entry; (entry = next_entry(accounts, &rest)) != NULL;) {
+        if (entry->name_look != look) continue;
+        const struct account *account = account_of(entry->account);
         if (account != except && account_is_person(account) && reader_sees_person(reader, account))
             return account;
     }

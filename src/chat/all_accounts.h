@@ -7,6 +7,13 @@ const struct account *accounts_at(const struct accounts *accounts, size_t place)
 /* Counts the active people whose display name has this name_hash. */
 size_t accounts_count_named(const struct accounts *accounts, uint64_t hash);
 
+struct name_index;
+/* Lets the table and its copies find names, mentions and Slack's ids by an empty index, instead of
+ * looking at every account. They must then stay on one thread. accounts_apply keeps the index up to
+ * date. After accounts_put, call accounts_add_to_index. */
+void accounts_use_index(struct accounts **accounts, struct name_index *index);
+void accounts_add_to_index(const struct accounts *accounts, const struct sender_id *id);
+
 /* ---- these return NULL if there is no such account ---- */
 
 /* Finds a person, active or not. */
