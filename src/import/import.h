@@ -57,6 +57,8 @@ struct room {
     size_t members_count;
     struct person **bots; /* that have written in a private room */
     size_t bots_count, bots_size;
+    struct person **leavers; /* an earlier import has added them, and Slack no longer lists them */
+    size_t leavers_count, leavers_size;
     int64_t *pins_us; /* the ts of each pinned message that the room's entry lists; sorted */
     size_t pins_count;
     struct person *creator; /* once it is created: who manages it. NULL = the operator */

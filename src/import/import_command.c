@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/all_accounts.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
 
@@ -73,6 +74,7 @@ static int read_lists(struct import *import, const char *const *paths)
     if (rv == 0 && options->backup != NULL) rv = take_turns(import, returns_detect);
     /* An open cluster has no catalog of rooms. */
     if (rv == 0 && options->backup != NULL) writer_enable_accounts(import);
+    if (rv == 0) accounts_use_index(&import->past.chat.accounts, &import->past.names);
     if (rv == 0) rv = take_turns(import, people_read);
     if (rv == 0 && options->people != NULL) rv = people_file_read(import, options->people);
     if (rv != 0) return rv;

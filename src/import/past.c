@@ -73,6 +73,7 @@ void past_close(struct past *past)
     if (past->backup.file != NULL) fclose(past->backup.file);
     markers_free(past->backup.markers);
     chat_close(&past->chat);
+    name_index_close(&past->names);
     buf_close(&past->added);
     mem_free(past->rows);
     mem_free(past->messages);

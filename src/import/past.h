@@ -6,6 +6,7 @@
  * unless a comment says otherwise.
  */
 #pragma once
+#include "chat/name_index.h"
 #include "import/table.h"
 #include "offline/backup_reader.h"
 
@@ -44,6 +45,7 @@ struct past_move {          /* the events of a deleted room give their key back:
 struct past {
     struct backup_reader backup; /* its head's number is 0 without a backup */
     struct chat chat;            /* the state after all events */
+    struct name_index names;     /* of its accounts, and of import.logins */
     struct buf added;            /* the events after the backup's */
     struct past_row *rows;       /* by number; the row 0 is all zeros */
     size_t rows_size;

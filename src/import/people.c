@@ -74,9 +74,11 @@ bool people_claim(struct import *import, struct person *person, struct slice log
                         (*table_at(&import->suffixes, slice_make(&id, sizeof id)))++ > 0))
         return false;
     if (known_take_account(person, bot)) return true;
-    id = (struct sender_id){{0}};
-    memcpy(id.bytes, &person->place, sizeof person->place);
     if (import->logins == NULL) import->logins = accounts_ref(import->past.chat.accounts);
+    /* The table is sorted by id, and appending to it is cheap. So these ids are high, and rise. */
+    memset(id.bytes, 0xff, sizeof id.bytes);
+    for (size_t i = 0; i < sizeof(uint32_t); i++)
+        id.bytes[sizeof id.bytes - 1 - i] = (uint8_t)(accounts_count(import->logins) >> 8 * i);
     if (!login_is_valid(login) ||
         accounts_judge_name(import->logins, &id, EVENT_LOGIN_SET, login) != CHAT_ACCEPTED)
         return false;
@@ -85,6 +87,7 @@ bool people_claim(struct import *import, struct person *person, struct slice log
     account->id = id;
     text_copy(account->login, sizeof account->login, login);
     accounts_put(&import->logins, bytes);
+    accounts_add_to_index(import->logins, &id);
     text_copy(person->login, sizeof person->login, login);
     if (person->role == ROLE_BOT) sender_id_of_bot(&person->id, login);
     return true;

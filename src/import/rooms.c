@@ -117,6 +117,7 @@ void rooms_close(struct import *import)
         mem_free(room->topic);
         mem_free(room->members);
         mem_free(room->bots);
+        mem_free(room->leavers);
         mem_free(room->pins_us);
         mem_free(room);
     }

@@ -1,7 +1,10 @@
 /* The accounts, rooms and members of an import: before the first message, and after the last.
  *
  * The backup's accounts and members stay, unless Slack has taken their access away since. */
+#include <stdlib.h>
+
 #include "base/clock.h"
+#include "base/mem.h"
 #include "base/repair.h"
 #include "base/text.h"
 #include "chat/account_rules.h"
@@ -80,15 +83,24 @@ static void describe_account(struct import *import, const struct person *person)
         (void)writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[1]));
 }
 
+static int compare_ids(const void *left, const void *right)
+{
+    return id_compare(&(*(struct person *const *)left)->id, &(*(struct person *const *)right)->id);
+}
+
 static void create_accounts(struct import *import)
 {
+    /* In the order of their ids, each account is appended to the chat's sorted table. */
+    struct person **sorted = mem_new_array(import->people_count + 1, sizeof(struct person *));
+    memcpy(sorted, import->people, import->people_count * sizeof(struct person *));
+    qsort(sorted, import->people_count, sizeof(struct person *), compare_ids);
     for (size_t i = 0; import->options->backup != NULL && i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (!person->is_known && person->role != ROLE_BOT) warn_of_namesake(import, person);
     }
     writer_enable_accounts(import);
     for (size_t i = 0; i < import->people_count; i++) {
-        struct person *person = import->people[i];
+        struct person *person = sorted[i];
         uint64_t purge = known_fact(import, FACT_PURGE, slice_make(&person->id, sizeof person->id));
         person->purged_ms = purge == 0 ? 0 : import->past.rows[purge].at_ms;
         bool is_bot = person->role == ROLE_BOT;
@@ -99,6 +111,7 @@ static void create_accounts(struct import *import)
             import->report.counts.imported[is_bot ? OF_BOTS : OF_PEOPLE]++;
         }
     }
+    mem_free(sorted);
     /* After all logins, because a name must not look like somebody else's login. */
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++)
         describe_account(import, import->people[i]);
@@ -204,16 +217,40 @@ static void remove_members(struct import *import, const struct room *room)
         room->last_ms > (int64_t)known_fact(import, FACT_IMPORTED, slice_from(room->key));
     if (!room->has_member_list) return;
     if (!import->turns[room->turn].is_current && !has_newer_messages) return;
-    for (size_t i = 0; i < import->people_count; i++) {
-        const struct person *person = import->people[i];
+    for (size_t i = 0; i < room->leavers_count; i++) {
+        const struct person *person = room->leavers[i];
         if (room->kind == ROOM_PUBLIC && person->role != ROLE_GUEST) continue;
-        if (known_member(import, room, person) == ORIGIN_IMPORT && !room_has_member(room, person) &&
-            account_membership(account_of_person(import, person), &room->id) != NULL) {
-            send_person(import, room, EVENT_MEMBER_REMOVED, person);
-            room_warn(import, room, person, "is removed from",
-                      "an export does not list them there. A member can add them again.");
+        send_person(import, room, EVENT_MEMBER_REMOVED, person);
+        room_warn(import, room, person, "is removed from",
+                  "an export does not list them there. A member can add them again.");
+    }
+}
+
+/* Goes through the people once, instead of once for each room. */
+static void find_leavers(struct import *import)
+{
+    struct table known = {0}; /* by a room's id: its place + 1 */
+    for (size_t i = 0; i < import->rooms_count; i++) {
+        const struct room *room = import->rooms[i];
+        if (room->is_known && room->key[0] != '\0')
+            *table_at(&known, slice_make(&room->id, sizeof room->id)) = i + 1;
+    }
+    for (size_t i = 0; i < import->people_count && import->failure == 0; i++) {
+        struct person *person = import->people[i];
+        const struct account *account = account_of_person(import, person);
+        for (size_t k = 0; k < account->memberships_count; k++) {
+            const struct room_id *id = &account->memberships[k].room;
+            uint64_t found = table_get(&known, slice_make(id, sizeof *id));
+            struct room *room = found == 0 ? NULL : import->rooms[found - 1];
+            if (room == NULL || known_member(import, room, person) != ORIGIN_IMPORT ||
+                room_has_member(room, person))
+                continue;
+            room->leavers = mem_room(room->leavers, room->leavers_count, &room->leavers_size,
+                                     sizeof(struct person *));
+            room->leavers[room->leavers_count++] = person;
         }
     }
+    table_clear(&known);
 }
 
 /* The name of a private room that a bot was in never leads it to a public one (bot_rooms.h). */
@@ -402,6 +439,7 @@ static void finish_rooms(struct import *import, bool is_public, bool is_archived
 
 void team_end(struct import *import)
 {
+    find_leavers(import);
     for (size_t i = 0; i < import->rooms_count && import->failure == 0; i++) {
         const struct room *room = import->rooms[i];
         if (room->key[0] == '\0') continue;
