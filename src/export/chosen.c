@@ -88,11 +88,12 @@ static int choose_room(struct leaving *leaving, const char *typed)
     LOCAL_BUF(name, 4 * ROOM_TITLE_MAX);
     text_add_plain(&name, text_beginning(slice_from(typed), ROOM_TITLE_MAX));
     list_candidates(leaving, count == 0 ? NULL : typed);
-    if (count == 0)
+    if (count == 0) {
         return errmsg_fail(&leaving->errmsg, ERR_NOT_FOUND,
                            "the backup has no room '%.*s'. If it was deleted, use an earlier "
                            "backup. Or give --room the first word of one of these lines",
                            (int)name.len, name.at);
+    }
     return errmsg_fail(&leaving->errmsg, ERR_NOT_FOUND,
                        "%zu rooms are called '%.*s'. Give --room the first word of one of these "
                        "lines",

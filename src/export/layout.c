@@ -74,11 +74,12 @@ static void write_mentioned(void *owner, const struct part *part)
     if (part->person != NULL) write_user(owner, &part->person->id, slice_of(""));
 }
 
-/* Hides the names of other rooms in a writable text. Fills an empty buffer for add_hidden. */
-static void hide_names(const struct leaving *leaving, struct wording wording, struct buf *places)
+/* Hides the names of other rooms in a text in `holder`. Fills an empty buffer for add_hidden. */
+static void hide_names(const struct leaving *leaving, struct wording wording, struct buf *holder,
+                       struct buf *places)
 {
     buf_add_char(places, '[');
-    hidden_names_hide(&leaving->others, leaving->chat.accounts, wording, places);
+    hidden_names_hide(&leaving->others, leaving->chat.accounts, wording, holder, places);
     buf_add_char(places, ']');
 }
 
@@ -182,7 +183,7 @@ static void write_room(struct leaving *leaving, FILE *file, struct slice key)
         card.state.creator = (struct sender_id){{0}};
     buf_add(&description, card.state.description);
     card.state.description = buf_slice(&description);
-    hide_names(leaving, (struct wording){.text = card.state.description}, &hidden);
+    hide_names(leaving, (struct wording){.text = card.state.description}, &description, &hidden);
     slack_begin_channel(writer, NULL, &card);
     add_hidden(writer->out, &hidden);
     if (leaving->has_choice) /* only an export with this member brings a room back */
@@ -266,35 +267,46 @@ static void write_reactors(struct leaving *leaving, const struct reaction *react
                        chosen_has(leaving, event.room) ? event.sender : slice_of(""));
 }
 
-/* Reads a message with its changes into two empty buffers, which keep it valid and writable.
- * Returns false if the export does not have it. */
-static bool read_whole(struct leaving *leaving, uint64_t number, struct event *message,
-                       struct buf *bytes, struct buf *changes)
+struct whole { /* a message with its changes, and without the names of other rooms */
+    struct event message;
+    struct changes changes;
+    struct buf bytes, value; /* which those two point into */
+    struct buf hidden;       /* for add_hidden */
+};
+
+static void whole_close(struct whole *whole)
 {
+    buf_close(&whole->bytes);
+    buf_close(&whole->value);
+    buf_close(&whole->hidden);
+}
+
+/* Returns false if the export does not have the message. whole_close is needed in any case. */
+static bool read_whole(struct leaving *leaving, uint64_t number, struct whole *whole)
+{
+    struct event *message = &whole->message;
+    *whole = (struct whole){.value.max = SIZE_MAX / 2, .hidden.max = SIZE_MAX / 2};
     if (!leaving_read(leaving, number, message)) return false;
     /* This takes over the message's bytes, which the next read would overwrite. */
-    *bytes = leaving->spool.loaded;
-    buf_init(&leaving->spool.loaded, bytes->max);
-    if (!leaving_changes(leaving, message, changes)) return false;
-    message->changes = buf_slice(changes);
+    whole->bytes = leaving->spool.loaded;
+    buf_init(&leaving->spool.loaded, whole->bytes.max);
+    if (!leaving_changes(leaving, message, &whole->value)) return false;
+    message->changes = buf_slice(&whole->value);
+    (void)changes_read(&whole->changes, message->changes);
+    hide_names(leaving, changes_wording(&whole->changes, message),
+               whole->changes.is_edited ? &whole->value : &whole->bytes, &whole->hidden);
     return true;
 }
 
 /* Other programs show the quote as an attachment. Our import reads only livetea_quote_ts. */
 static void add_quote(struct leaving *leaving, const struct room_card *card, uint64_t number)
 {
-    struct event quoted;
-    struct changes changes;
-    LOCAL_BUF(bytes, 0);
-    LOCAL_BUF(value, SIZE_MAX / 2);
-    if (!read_whole(leaving, number, &quoted, &bytes, &value) ||
-        !changes_read(&changes, quoted.changes) || changes.is_removed)
-        return;
-    struct wording wording = changes_wording(&changes, &quoted);
-    hidden_names_hide(&leaving->others, leaving->chat.accounts, wording, NULL);
-    quoted.body = wording.text;
-    quoted.mentions = wording.mentions;
-    slack_write_quote(&leaving->writer, card, &quoted);
+    __attribute__((cleanup(whole_close))) struct whole quoted;
+    if (!read_whole(leaving, number, &quoted) || quoted.changes.is_removed) return;
+    struct wording wording = changes_wording(&quoted.changes, &quoted.message);
+    quoted.message.body = wording.text;
+    quoted.message.mentions = wording.mentions;
+    slack_write_quote(&leaving->writer, card, &quoted.message);
 }
 
 /* Adds what mrkdwn cannot express, for our own import. */
@@ -324,25 +336,23 @@ static void add_original(struct leaving *leaving, const struct event *message,
 }
 
 static void write_message(struct leaving *leaving, FILE *file, const struct room_card *card,
-                          const struct event *message)
+                          const struct whole *whole)
 {
     const struct slack_writer *writer = &leaving->writer;
-    struct changes changes;
+    const struct event *message = &whole->message;
+    const struct changes changes = whole->changes;
     struct file_info upload;
     struct event reply;
-    (void)changes_read(&changes, message->changes);
     write_user(leaving, &message->sender_id, message->sender);
     for (size_t i = 0; i < changes.reactions_count; i++)
         write_reactors(leaving, &changes.reactions[i]);
     for (struct slice rest = message->files; !changes.is_removed && file_list_next(&rest, &upload);)
         if (!upload.is_preview) write_upload(leaving, message, &upload);
     struct wording wording = changes_wording(&changes, message);
-    LOCAL_BUF(hidden, SIZE_MAX / 2);
     if (leaving->has_choice)
         wording_read(&wording, writer->accounts, NULL, write_mentioned, leaving);
-    hide_names(leaving, wording, &hidden);
     slack_begin_message(writer, NULL, message);
-    add_hidden(writer->out, &hidden);
+    add_hidden(writer->out, &whole->hidden);
     if (!changes.is_removed || leaving->has_choice) /* by this id, a merge finds the original */
         json_add_hex(writer->out, "livetea_id", &message->id, sizeof message->id);
     if (!changes.is_removed) add_original(leaving, message, wording);
@@ -379,24 +389,23 @@ static size_t write_day(struct leaving *leaving, size_t place)
     for (; place < leaving->spool.count && items[place].at_us == first->at_us &&
            items[place].room == first->room;
          place++) {
-        struct event message, parent;
         progress_tell(&leaving->progress, place, leaving->spool.count);
-        LOCAL_BUF(bytes, 0);
-        LOCAL_BUF(changes, SIZE_MAX / 2);
         if (!is_wanted) continue;
         leaving->sent_count++;
-        if (!read_whole(leaving, items[place].order, &message, &bytes, &changes)) continue;
-        if (message.is_broadcast)
-            message.is_broadcast = leaving_read(leaving, message.thread, &parent);
+        __attribute__((cleanup(whole_close))) struct whole whole;
+        struct event *message = &whole.message, parent;
+        if (!read_whole(leaving, items[place].order, &whole)) continue;
+        if (message->is_broadcast)
+            message->is_broadcast = leaving_read(leaving, message->thread, &parent);
         if (file == NULL) {
-            struct civil day = clock_civil(message.at_ms);
-            card = card_of(leaving, message.room, &name);
+            struct civil day = clock_civil(message->at_ms);
+            card = card_of(leaving, message->room, &name);
             char path[PATH_SIZE];
             snprintf(path, sizeof path, "%.*s/%04d-%02d-%02d.json", (int)name.len, name.at,
                      day.year, day.month, day.day);
             file = folder_create(leaving, path);
         }
-        write_message(leaving, file, &card, &message);
+        write_message(leaving, file, &card, &whole);
     }
     folder_close(leaving, end_array(leaving, file));
     return place;

@@ -57,7 +57,7 @@ void hidden_names_close(struct hidden_names *hidden)
 struct hiding {
     const struct hidden_names *hidden;
     struct slice text;
-    struct buf *places;
+    struct buf *holder, *places;
     struct buf typed; /* a struct slice for each name; the text must not change while it is read */
 };
 
@@ -66,8 +66,8 @@ static struct slice room_in_link(struct slice address)
 {
     static const char *const words[] = {"thread/", "messages", "files", "-/"};
     struct slice path = slice_skip(address, slice_search(address, slice_of("://")) + 3);
-    path = slice_first(path, slice_find(path, '#'));
-    path = slice_first(path, slice_find(path, '?'));
+    path = slice_cut(&path, '#');
+    path = slice_cut(&path, '?');
     (void)slice_cut(&path, '/');
     bool is_ours = slice_take(&path, "api/rooms/") || slice_take(&path, "api/hooks/");
     struct slice name = slice_cut(&path, '/');
@@ -98,8 +98,7 @@ static void hide(const struct hiding *hiding, struct slice typed)
         return;
     struct name_hash hash = hash_of(buf_slice(&name));
     if (table_get(&hiding->hidden->by_hash, slice_make(&hash, sizeof hash)) == 0) return;
-    memset((char *)(uintptr_t)typed.at, 'x', typed.len);
-    if (hiding->places == NULL) return;
+    memset(hiding->holder->at + (typed.at - hiding->holder->at), 'x', typed.len);
     json_open(hiding->places, NULL);
     json_add_u64(hiding->places, "at", at);
     json_add_u64(hiding->places, "len", typed.len);
@@ -108,9 +107,10 @@ static void hide(const struct hiding *hiding, struct slice typed)
 }
 
 void hidden_names_hide(const struct hidden_names *hidden, const struct accounts *accounts,
-                       struct wording wording, struct buf *places)
+                       struct wording wording, struct buf *holder, struct buf *places)
 {
-    struct hiding hiding = {.hidden = hidden, .text = wording.text, .places = places};
+    struct hiding hiding = {
+        .hidden = hidden, .text = wording.text, .holder = holder, .places = places};
     if (hidden->names.len == 0) return;
     buf_init(&hiding.typed, SIZE_MAX / 2);
     wording_read(&wording, accounts, NULL, note_part, &hiding);
@@ -138,7 +138,7 @@ void hidden_names_restore(const struct hidden_names *hidden, const struct json *
         LOCAL_BUF(escaped, 3 * ROOM_MAX);
         text_escape_url(&escaped, name);
         if (name.len != (size_t)size) name = buf_slice(&escaped);
-        bool is_hidden = name.len == (size_t)size;
+        bool is_hidden = size > 0 && name.len == (size_t)size;
         for (size_t k = 0; is_hidden && k < name.len; k++)
             is_hidden = text[(size_t)at + k] == 'x';
         if (is_hidden) memcpy(text + at, name.at, name.len);

@@ -19,10 +19,10 @@ void hidden_names_list(struct hidden_names *hidden, const struct chat *chat);
 void hidden_names_drop(struct hidden_names *hidden, struct slice name);
 void hidden_names_close(struct hidden_names *hidden);
 
-/* Overwrites the listed names in the wording's text, which must be writable. Appends an object for
- * each to `places`, which has an open array, or is NULL. */
+/* Overwrites the listed names in the wording's text, which lies in `holder`. Appends an object for
+ * each to `places`, which has an open array. */
 void hidden_names_hide(const struct hidden_names *hidden, const struct accounts *accounts,
-                       struct wording wording, struct buf *places);
+                       struct wording wording, struct buf *holder, struct buf *places);
 /* Writes the names back into a text, as far as they are listed. */
 void hidden_names_restore(const struct hidden_names *hidden, const struct json *places, char *text,
                           size_t len);

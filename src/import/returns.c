@@ -156,6 +156,7 @@ struct former {
     struct table places;  /* by account: enum place */
     struct buf people;    /* the ids in `places` */
     bool has_topic;       /* the exported description was still the room's */
+    bool is_renamed;      /* since the export, which has the only name that is left */
 };
 
 static void note_places(struct former *former, const struct event *event)
@@ -184,6 +185,8 @@ static void note_event(struct import *import, const struct room *room, struct fo
     if (event->kind == EVENT_ROOM_DESCRIBED)
         former->has_topic = (event->at_ms <= room->until_ms || event->is_imported) &&
                             known_fact(import, FACT_PURGE, sender) < event->number;
+    if (event->kind == EVENT_ROOM_RENAMED && !event->is_imported)
+        former->is_renamed = event->at_ms > room->until_ms;
     if (event->kind == EVENT_DESCRIPTION_REMOVED && event->at_ms > room->until_ms)
         former->has_topic = false;
 }
@@ -194,7 +197,7 @@ static void forget(struct former *former)
     table_clear(&former->places);
     buf_reset(&former->people);
     former->state = NULL;
-    former->has_topic = false;
+    former->has_topic = former->is_renamed = false;
 }
 
 /* Other rooms may have had the key before or after the one that had the witness. */
@@ -227,6 +230,13 @@ static void send_about(struct import *import, const struct room *room, enum even
     (void)writer_in_room(import, NULL, room, kind, buf_slice(&text));
 }
 
+static bool is_exported_member(const struct room *room, const struct account *account)
+{
+    for (size_t i = 0; i < room->members_count; i++)
+        if (sender_id_equal(&room->members[i]->id, &account->id)) return true;
+    return false;
+}
+
 /* Returns why a member of the deleted room stays out, or NULL. Nobody could remove a guest from the
  * room while it was deleted, so any sign that they have lost access since keeps them out. */
 static const char *why_out(const struct import *import, const struct room *room,
@@ -234,13 +244,15 @@ static const char *why_out(const struct import *import, const struct room *room,
 {
     struct slice id = slice_make(&account->id, sizeof account->id);
     uint64_t origin = known_member(import, room, &(struct person){.id = account->id});
-    if (account_is_bot(account)) return "bots do not come back. A member can add this bot again";
+    if (account_is_bot(account)) return "bots do not come back. A member can add it again";
     if (!account->is_active) return "the account is deactivated";
     if (origin == ORIGIN_REMOVED || origin == ORIGIN_LEFT) return "they left it, or were removed";
     if (!room_fits_account(import->chat->catalog, account, DATA_FORMAT_NEWEST, false))
         return "they are in too many rooms";
     if (!account_is_guest(account)) return NULL;
     if (room->is_known) return "it has other messages now. A manager can add this guest";
+    if (former->is_renamed && !is_exported_member(room, account))
+        return "it has its earlier name, which this guest may not know. A manager can add them";
     if (known_fact(import, FACT_GUEST, id) > former->deleted)
         return "they have become a guest since its deletion. A manager can add them";
     if (known_fact(import, FACT_OUSTED, id) > former->deleted)
@@ -404,11 +416,12 @@ static int64_t prepare_joining(struct import *import, const struct room *room)
     struct slice key = slice_from(room->key);
     struct room_state state =
         room_state_read(shared_slice_or_empty(chat_find_room(import->chat, key)->state));
-    if (accounts_count_guests(import->chat->accounts, &room->id) > 0 && import->failure == 0)
+    if (accounts_count_guests(import->chat->accounts, &room->id) > 0 && import->failure == 0) {
         import->failure = errmsg_fail(&import->errmsg, ERR_DATA,
                                       "a new room has the name %s, and its guests would read the "
                                       "old messages. Remove those guests from it, and try again",
                                       room->name);
+    }
     int64_t cut_ms =
         state.gone_number > state.deleted_number ? import->past.rows[state.gone_number].at_ms : 0;
     int64_t expired_ms = expired_until(import, &state);
@@ -431,9 +444,9 @@ static enum reason bring_back(struct import *import, struct room *room, struct f
         return SKIP_ROOM_EMPTY;
     move_old_events(import, room);
     if (!room->is_known) restore_settings(import, room, former);
-    for (size_t at = 0; room->kind != ROOM_DIRECT && at < former->people.len;
-         at += sizeof(struct sender_id))
-        return_member(import, room, former, (const void *)(former->people.at + at));
+    const struct sender_id *people = (const void *)former->people.at;
+    for (size_t i = 0; room->kind != ROOM_DIRECT && i < former->people.len / sizeof *people; i++)
+        return_member(import, room, former, &people[i]);
     if (!room->is_known) return REASONS;
     buf_add(&import->warnings, slice_of("Warning: "));
     text_add_plain(&import->warnings, slice_from(room->name));

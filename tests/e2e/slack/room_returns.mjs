@@ -10,6 +10,7 @@ import { program } from '../../lib/cluster.mjs';
 import { download, sendFiles } from '../../lib/files.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { blocksOf, commandsOf } from '../../lib/manual.mjs';
+import { fixtures } from '../../lib/old_release.mjs';
 import { message, room as channel, user } from '../../lib/slack_export.mjs';
 import { story } from '../../lib/story.mjs';
 import { addPerson, ask, enable, must, operate, signIn } from '../../lib/team.mjs';
@@ -259,6 +260,8 @@ test('rooms change after the backup, and are deleted', async () => {
   await as('kari', `PATCH /api/rooms/plans/messages/${kept}`, { pinned: false });
   await as('kari', 'PATCH /api/rooms/plans', { description: 'new topic' });
   await as('kari', 'PATCH /api/rooms/plans', { announcement: true });
+  await as('kari', 'PATCH /api/rooms/plans', { name: 'shared' });
+  await as('kari', 'PUT /api/rooms/plans/members/bolt.guest');
   await as('leaver', 'DELETE /api/rooms/plans/members/leaver');
   await command('POST /api/rooms/plans/retention', { keep: '30d', confirm: true });
   await command('POST /api/rooms/brief/retention', { keep: '1s', confirm: true });
@@ -292,6 +295,7 @@ test('nothing returns that was deleted, and nobody who has lost the room', async
   assert.deepEqual(
     [...told.matchAll(/Warning: (\S+) stays out of (\w+)/g)].map(found => found.slice(1)).sort(),
     [
+      ['bolt.guest', 'plans'],
       ['demoted', 'plans'],
       ['gus', 'alerts'],
       ['gus', 'ideas'],
@@ -337,6 +341,25 @@ alone('a chat without accounts stays open, and keeps its senders', limit, async 
   open.import([exportRooms(open, 'Mon.bak', 'plans').dir, ...(await open.backUp())]);
   await open.start();
   assert.deepEqual(await read(), before);
+});
+
+alone('a room of older data formats returns from their backups', limit, async t => {
+  for (const format of [3, 4, 5]) {
+    const old = await Site.open(t);
+    const backup = `${fixtures}/format-${format}/alone.backup`;
+    old.node.dataDir = old.at('restored');
+    assert.equal(old.run(['restore', backup, '--data-dir', old.node.dataDir]).status, 0);
+    await old.node.start().ready();
+    const read = async () =>
+      (await operate(old.cluster, 'GET /api/rooms/ops/messages')).messages
+        .filter(one => !one.removed)
+        .map(one => [one.id, one.sender_id, one.text, one.reactions, one.replies, one.pinned]);
+    const before = await read();
+    await old.cli('delete-room', 'ops', '--yes');
+    old.import([exportRooms(old, backup, 'ops').dir, ...(await old.backUp())]);
+    await old.node.start().ready();
+    assert.deepEqual(await read(), before);
+  }
 });
 
 alone('a room from Slack has no addresses, and returns as the same channel', limit, async t => {
