@@ -66,8 +66,8 @@ static struct slice room_in_link(struct slice address)
 {
     static const char *const words[] = {"thread/", "messages", "files", "-/"};
     struct slice path = slice_skip(address, slice_search(address, slice_of("://")) + 3);
-    path = slice_cut(&path, '#');
-    path = slice_cut(&path, '?');
+    for (size_t i = 0; i < path.len; i++)
+        if (path.at[i] == '#' || path.at[i] == '?') path.len = i;
     (void)slice_cut(&path, '/');
     bool is_ours = slice_take(&path, "api/rooms/") || slice_take(&path, "api/hooks/");
     struct slice name = slice_cut(&path, '/');

@@ -36,6 +36,7 @@ const say = async (login, room, text, more) =>
   (await as(login, `POST /api/rooms/${room}/messages`, { text, ...more })).number;
 const react = (login, method, room, number, emoji) =>
   as(login, `${method} /api/rooms/${room}/messages/${number}/reactions/${encodeURI(emoji)}`);
+const conversations = () => [keys.direct, keys.withBot, keys.withErased];
 const remove = room => command(`POST /api/rooms/${room}/delete`, { confirm: true });
 const messagesOf = async room => (await as('kari', `GET /api/rooms/${room}/messages`)).messages;
 const textsOf = async room => (await messagesOf(room)).map(one => (one.removed ? '-' : one.text));
@@ -252,6 +253,10 @@ test('rooms change after the backup, and are deleted', async () => {
     await say('kari', await create(name, { members: ['gus'] }), `old in ${name}`);
   keys.direct = (await as('kari', 'POST /api/direct', { with: ['ola'] })).room;
   await say('ola', keys.direct, 'between us');
+  keys.withBot = (await as('kari', 'POST /api/direct', { with: ['deploy'] })).room;
+  await say('deploy', keys.withBot, 'done');
+  keys.withErased = (await as('kari', 'POST /api/direct', { with: ['erased'] })).room;
+  await say('erased', keys.withErased, 'goodbye');
   await site.cli('backup', site.at('Tue.bak'));
 
   await as('ola', `DELETE /api/rooms/plans/messages/${removed}`);
@@ -267,7 +272,7 @@ test('rooms change after the backup, and are deleted', async () => {
   await command('POST /api/rooms/brief/retention', { keep: '1s', confirm: true });
   await until('it has expired', async () => (await messagesOf('brief')).length === 0);
   await command('POST /api/rooms/brief/retention', { keep: 'default', confirm: true });
-  for (const room of ['plans', 'alerts', 'brief', 'unwanted', 'ideas', keys.direct])
+  for (const room of ['plans', 'alerts', 'brief', 'unwanted', 'ideas', ...conversations()])
     await remove(room);
   for (const login of ['erased', 'inactive'])
     await command(`POST /api/accounts/${login}/deactivate`);
@@ -289,7 +294,7 @@ test("a whole export is refused, and so is a room whose name a guest's room has"
 });
 
 test('nothing returns that was deleted, and nobody who has lost the room', async () => {
-  const rooms = ['plans', 'alerts', 'brief', 'ideas', 'lobby', keys.direct];
+  const rooms = ['plans', 'alerts', 'brief', 'ideas', 'lobby', ...conversations()];
   const { dir } = exportRooms(site, 'Tue.bak', ...rooms);
   const told = await merge(dir);
   assert.deepEqual(
@@ -320,7 +325,16 @@ test('nothing returns that was deleted, and nobody who has lost the room', async
 
   assert.deepEqual(await textsOf('alerts'), ['old in alerts', 'a new alert']);
   assert.deepEqual(await textsOf('ideas'), ['old in ideas']);
-  assert.deepEqual(await textsOf(keys.direct), ['between us']);
+  assert.deepEqual(await Promise.all(conversations().map(textsOf)), [
+    ['between us'],
+    ['done'],
+    ['goodbye'],
+  ]);
+  assert.deepEqual(await Promise.all(conversations().map(membersOf)), [
+    ['kari', 'ola'],
+    ['deploy', 'kari'],
+    ['kari'],
+  ]);
   assert.ok((await listed(keys.direct)).direct);
   assert.deepEqual([await listed('brief'), await listed('unwanted')], [undefined, undefined]);
   assert.match(await merge(dir), /the import adds 0\./);
@@ -331,9 +345,12 @@ alone('a chat without accounts stays open, and keeps its senders', limit, async 
   await open.node.start().ready();
   await sendFiles(open.node, 'plans', { a: 'a' }, { text: 'first', sender: 'Kari' });
   await open.node.post('plans', 'hello @Kari', { sender: 'Ola' });
+  const [{ number }] = (await must(open.node, 'GET /api/rooms/plans/messages')).messages;
+  const reaction = `PUT /api/rooms/plans/messages/${number}/reactions/${encodeURI('👍')}`;
+  await must(open.node, reaction, null, { sender: 'Siri' });
   const read = async () =>
     (await must(open.node, 'GET /api/rooms/plans/messages')).messages.map(
-      ({ sender, sender_id: id, text }) => [sender, id, text],
+      ({ sender, sender_id: id, text, reactions }) => [sender, id, text, reactions],
     );
   const before = await read();
   await open.cli('backup', open.at('Mon.bak'));
