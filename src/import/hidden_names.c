@@ -65,10 +65,9 @@ struct hiding {
 static struct slice room_in_link(struct slice address)
 {
     static const char *const words[] = {"thread/", "messages", "files", "-/"};
-    struct slice path = slice_skip(address, slice_search(address, slice_of("://")) + 3);
-    for (size_t i = 0; i < path.len; i++)
-        if (path.at[i] == '#' || path.at[i] == '?') path.len = i;
-    (void)slice_cut(&path, '/');
+    struct slice page = slice_cut(&address, '#'), path = slice_cut(&page, '?');
+    (void)slice_cut(&path, '/'); /* the scheme, or else the host */
+    if (slice_take(&path, "/")) (void)slice_cut(&path, '/');
     bool is_ours = slice_take(&path, "api/rooms/") || slice_take(&path, "api/hooks/");
     struct slice name = slice_cut(&path, '/');
     is_ours |= path.len == 0 || (path.at[0] >= '0' && path.at[0] <= '9');

@@ -209,12 +209,13 @@ test('repeating the merge adds nothing', async () => {
 });
 
 test('the same export brings it back again, without what was taken away meanwhile', async () => {
-  const [question, , , , , edited] = await messagesOf(acme);
+  const [question, , , , deployed, edited] = await messagesOf(acme);
   await as('gus', `DELETE /api/rooms/${acme}/messages/${question.number}`);
   await react('gus', 'DELETE', acme, edited.number, '👍');
   await as('kari', `DELETE /api/rooms/${acme}/members/ola`);
-  const expected = await textsOf(acme);
-  for (const text of ['not in', 'the export']) await say('gus', acme, text);
+  await as('kari', `DELETE /api/rooms/${acme}/messages/${deployed.number}`);
+  const expected = (await textsOf(acme)).filter((_, place) => place !== deployed.seq - 1);
+  await say('gus', acme, 'not in the export');
   for (let round = 0; round < 2; round++) {
     await remove(acme);
     await merge(site.at('old-room'));
