@@ -225,7 +225,6 @@ test('the same export brings it back again, without what was taken away meanwhil
     assert.equal(messages[0].replies, 2);
     assert.ok(messages.every(one => !one.pinned && !one.reactions?.length));
   }
-  // The old read positions are beyond the end of the room that has returned.
   await say('kari', acme, 'unread');
   const unread = async () => (await as('gus', 'GET /api/me/unread')).rooms.map(one => one.messages);
   await becomes(unread, [1]);
