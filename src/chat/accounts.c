@@ -185,6 +185,7 @@ static void set_calls(uint64_t calls[CALLS], struct slice name)
 
 static void fill_entry(struct entry *entry, struct shared *bytes)
 {
+    assert(bytes != NULL);
     const struct account *account = account_of(bytes);
     *entry = (struct entry){.id = account->id,
                             .slack_hash = hash_fnv1a(slice_from(account->slack_id)),

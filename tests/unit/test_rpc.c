@@ -770,33 +770,34 @@ static void a_beat_says_what_it_was_given(void **state)
     struct heartbeats heartbeats = {.count = 0};
     struct neighbour *there = heartbeats_add(&heartbeats, 2, "tea-2", "h:2", 0);
     struct neighbour *here = heartbeats_add(&heartbeats, 1, "tea-1", "h:1", 0);
-    struct heartbeat mine = {.number = 5,
-                             .applied_index = 9,
-                             .term = 3,
-                             .leader = 2,
-                             .state = 3,
-                             .flags = HEARTBEAT_READY,
-                             .browsers = 77,
-                             .disk_bytes = 1u << 20,
-                             .uptime_ms = 4,
-                             .version = "0.1.0",
-                             .http = "http://h:4000",
-                             .formats_max = 2,
-                             .format = 1,
-                             .digest = {{7}},
-                             .stored_index = 8,
-                             .wall_ms = 1700000000000,
-                             .hears_count = 2,
-                             .hears = {2, 3},
-                             .last_backup_at_ms = 1600000000000,
-                             .files = {.lacks_from = 3, .is_full = true},
-                             .pushes_failed = 6,
-                             .log_end = {.term = 3, .index = 12},
-                             .commit_index = 10,
-                             .is_voter = true,
-                             .contact_ms = 30,
-                             .healings.of[HEALING_OLD] = {HEALING_WAITS, "tea-3"},
-                             .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
+    struct heartbeat mine = {
+        .number = 5,
+        .applied_index = 9,
+        .term = 3,
+        .leader = 2,
+        .state = 3,
+        .flags = HEARTBEAT_READY,
+        .browsers = 77,
+        .disk_bytes = 1u << 20,
+        .uptime_ms = 4,
+        .version = "0.1.0",
+        .http = "http://h:4000",
+        .formats_max = 2,
+        .format = 1,
+        .digest = {{7}},
+        .stored_index = 8,
+        .wall_ms = 1700000000000,
+        .hears_count = 2,
+        .hears = {2, 3},
+        .last_backup_at_ms = 1600000000000,
+        .files = {.lacks_from = 3, .is_full = true, .mount = {MOUNT_AWAY, "away"}},
+        .pushes_failed = 6,
+        .log_end = {.term = 3, .index = 12},
+        .commit_index = 10,
+        .is_voter = true,
+        .contact_ms = 30,
+        .healings.of[HEALING_OLD] = {HEALING_WAITS, "tea-3"},
+        .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
     struct buf buf;
     buf_init(&buf, 4096);
@@ -828,8 +829,10 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_int_equal(there->last.healings.of[HEALING_OLD].step, HEALING_WAITS);
     assert_string_equal(there->last.healings.of[HEALING_OLD].detail, "tea-3");
     assert_true(there->last.is_voter);
+    assert_int_equal(there->last.files.mount.state, MOUNT_AWAY);
+    assert_string_equal(there->last.files.mount.text, "away");
     /* The lengths in earlier releases. */
-    size_t by_0_5 = buf.len - 2,
+    size_t by_0_5 = buf.len - 2 - (3 + strlen("away")),
            by_0_4 = by_0_5 - 4 - 8 - 1 - (1 + 3 * HEALING_CAUSES + strlen("tea-3")),
            by_0_3 = by_0_4 - 76, by_0_2 = by_0_3 - 81;
     for (size_t len = buf.len - 1; len > 0; len--) {
