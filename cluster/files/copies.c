@@ -120,6 +120,12 @@ void copies_hear(struct files *files, uint64_t id, const struct fetched *result)
     files_wake(files);
 }
 
+static int verdict_of(const struct file_request *request, const struct files_member *member)
+{
+    int answer = answer_of(request, member->id);
+    return answer == NO_ANSWER && member->is_stalled ? ERR_AWAY : answer;
+}
+
 /* Counts the present voters, so a change of the members takes effect at once. */
 static int judge(const struct files *files, const struct file_request *request, uint64_t now_ms)
 {
@@ -132,9 +138,8 @@ static int judge(const struct files *files, const struct file_request *request, 
                    : 0;
     for (size_t i = 0; i < files->view.members_count; i++) {
         const struct files_member *member = &files->view.members[i];
-        int answer = answer_of(request, member->id);
+        int answer = verdict_of(request, member);
         if (!member->is_voter) continue;
-        if (answer == NO_ANSWER && member->is_stalled) answer = ERR_AWAY;
         voters++;
         held += answer == 0;
         hoped += answer == NO_ANSWER && (member->is_up || waited_ms < AWAY_MS);

@@ -34,7 +34,7 @@ void mount_close(struct files *files)
     files->mount.lock_fd = -1;
 }
 
-/* Reads errno, and returns false. What comes back may be another file system. */
+/* Reads errno, and returns false. The next mount may be another file system. */
 static bool lose(struct files *files, const char *path)
 {
     struct errmsg why;

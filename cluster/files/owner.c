@@ -56,7 +56,8 @@ static enum verdict judge(const struct files *files, const struct event_meta *me
     return digests_agree(&event.digest, &digest) ? IS_OURS : IS_FOREIGN;
 }
 
-/* Overwrites the line, which never gets shorter. A rename would delete a bucket's copy under mergerfs. */
+/* Overwrites the line, which never gets shorter. Under mergerfs, a rename would delete the bucket's
+ * copy. */
 static void renew(const struct files *files, const char *path, const struct event_meta *meta,
                   struct slice old)
 {

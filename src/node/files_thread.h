@@ -19,7 +19,7 @@ struct files_thread_options {
 int files_thread_check_dir(const struct config *config, bool is_restored, struct errmsg *errmsg);
 
 /* Returns 0, ERR_IO, or ERR_BUSY if another process uses files.dir. A mount that is missing or
- * hangs is no error: the status reports it. */
+ * hangs is not an error: the status reports it. */
 int files_thread_start(struct files_thread **out, const struct files_thread_options *options,
                        struct errmsg *errmsg);
 /* After MSG_QUIET it answers all requests with ERR_CLOSED. */

@@ -59,7 +59,7 @@ static inline bool file_ref_equal(const struct file_ref *a, const struct file_re
 
 /* Does no I/O. The first upload creates the directory. */
 void file_store_init(struct file_store *store, const char *dir);
-/* Creates the directory, and keeps other processes out until `fd` is closed. ERR_BUSY: one is in. */
+/* Creates the directory, and keeps other processes out while `fd` is open. ERR_BUSY: one is in. */
 int file_store_lock(const char *dir, int *fd, struct errmsg *errmsg);
 /* Creates the directory, too. Returns 0, or -1 with errno. */
 int file_store_free_bytes(const struct file_store *store, uint64_t *bytes);

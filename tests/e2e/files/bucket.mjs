@@ -51,7 +51,7 @@ else if (apart(import.meta.url))
 
     step('the recipe moves the old files, and keeps the new ones on the disk', async () => {
       [old, fresh] = [await send('old'), await send('fresh')];
-      await tea.must(`grep -rl '^old' /var/lib/livetea/files | xargs touch -d '31 days ago'`);
+      await tea.must("grep -rl '^old' /var/lib/livetea/files | xargs touch -d '31 days ago'");
       await tea.must(
         claim
           .replace('apt install', '$& -y')
