@@ -88,10 +88,9 @@ static void on_file(void *owner, const struct stored_file *file)
     enum fate fate = fate_of(pass, file);
     pass->count++;
     if (fate == GOES_WITH_UPLOAD) file_store_remove(disk, &(struct file_ref){.id = file->ref.id});
-    if (fate == STAYS)
-        pass->bytes += file->ref.size;
-    else
-        file_store_remove(disk, &file->ref);
+    if (fate != STAYS && file_store_remove(disk, &file->ref)) return;
+    pass->files->collection.has_failed |= fate != STAYS;
+    pass->bytes += file->ref.size;
 }
 
 static bool is_due(const struct files *files, uint64_t stored, uint64_t now_ms)
@@ -117,7 +116,9 @@ void collect_tick(struct files *files, uint64_t now_ms)
     if (event_reader_begin(files->reader, &meta) != 0) return;
     if (collection->bucket == FILE_BUCKETS && is_due(files, meta.number, now_ms))
         collection->bucket = 0;
-    if (collection->bucket == 0) *collection = (struct collection){.number = meta.number};
+    if (collection->bucket == 0)
+        *collection =
+            (struct collection){.number = meta.number, .had_failed = collection->has_failed};
     if (collection->bucket < FILE_BUCKETS &&
         event_reader_get(files->reader, 1, &first, NULL) == 0) {
         pass.first_ms = first.at_ms;
@@ -134,4 +135,5 @@ void collect_tick(struct files *files, uint64_t now_ms)
         /* Requests wait meanwhile, and each folder may take a round trip to a server. */
         is_enough = pass.count >= TICK_FILES || clock_ms() - now_ms > FILES_TICK_MS;
     }
+    if (collection->bucket == FILE_BUCKETS) collection->had_failed = false;
 }

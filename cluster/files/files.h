@@ -36,6 +36,7 @@ struct files_options {
     const char *dir;
     const char *mount_check; /* as in the settings, or NULL; must outlive it */
     bool is_outside;         /* of the data directory, so another node may be given the same one */
+    uint64_t data_identity;  /* tells the data directory from its copies */
     struct event_store *store;
     struct slice secret;          /* must outlive it */
     uint64_t max_total, min_free; /* as in the settings */

@@ -45,6 +45,7 @@ struct collection { /* only collect.c changes it */
     uint64_t ended_ms;
     uint64_t number; /* of the last stored event when the pass began */
     bool has_spared; /* the pass could not delete, because the folder was not known to be ours */
+    bool has_failed, had_failed; /* to delete a file: in this pass, and in the one before */
 };
 
 struct mount { /* only mount.c changes it */
@@ -174,15 +175,17 @@ void copies_step(struct files *files, uint64_t now_ms);
 /* ---- reads.c ---- */
 
 void reads_begin(struct files *files, struct file_request *request);
-/* Calls `on_trouble` for each read of a sent file that stays missing or damaged. */
+/* Calls `on_trouble` for each read of a sent file that stays missing or damaged. If that
+ * returns false, the read does not report the file as lost. */
 void reads_step(struct files *files,
-                void (*on_trouble)(struct files *, const struct file_request *));
+                bool (*on_trouble)(struct files *, const struct file_request *));
 
 /* ---- repair.c, collect.c ---- */
 
 void repair_hear(struct files *files, const struct fetched *result);
-/* A read has found a sent file missing, or its piece damaged, and could not put that right. */
-void repair_note(struct files *files, const struct file_request *read);
+/* A read has found a sent file missing, or its piece damaged, and could not put that right.
+ * Returns false while the mount may still be the cause. */
+bool repair_note(struct files *files, const struct file_request *read);
 /* Members or links have changed, so a file that was out of reach may be there now. */
 void repair_hurry(struct files *files);
 void repair_step(struct files *files, uint64_t now_ms);

@@ -5,7 +5,8 @@
  * the folder is away, the node writes nothing, and answers that it does not know.
  *
  * A read of files.mount_check may be a request to a server that charges for it. So the node reads
- * it only when a file seems to be missing, or while the folder is away. Otherwise a stat will do.
+ * it only at its start, when a file seems to be missing, and while the folder is away. Otherwise a
+ * stat will do.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -89,8 +90,8 @@ bool mount_tick(struct files *files, uint64_t now_ms)
     if (now_ms < mount->next_ms) return false;
     bool is_first = mount->next_ms == 0;
     mount->next_ms = now_ms + FILES_LOOK_MS;
-    if (!look(files, mount_hides_files(&mount->report) ? BY_READING : BY_NAME, &(uint64_t){0}))
-        return true;
+    enum depth depth = is_first || mount_hides_files(&mount->report) ? BY_READING : BY_NAME;
+    if (!look(files, depth, &(uint64_t){0})) return true;
     if ((is_first && files->options.is_outside) || mount->wants_probe ||
         mount_has_failed(&mount->report))
         probe(files);
@@ -101,11 +102,16 @@ void mount_status(const struct files *files, struct mount_report *report)
 {
     struct errmsg text;
     *report = files->mount.report;
-    if (report->state != MOUNT_USABLE || !files->ownership.is_foreign) return;
-    errmsg_set(&text,
-               "deletes no files, because their folder belongs to another node. If that node is "
-               "gone for good, remove %s/OWNER",
-               files->disk.dir);
-    report->state = MOUNT_FOREIGN;
+    if (report->state != MOUNT_USABLE) return;
+    if (files->ownership.is_foreign)
+        errmsg_set(&text,
+                   "deletes no files, because their folder belongs to another node. If that node "
+                   "is gone for good, remove %s/" FILE_OWNER,
+                   files->disk.dir);
+    else if (files->collection.has_failed || files->collection.had_failed)
+        errmsg_set(&text, "cannot delete removed files in %s: its log says why", files->disk.dir);
+    else
+        return;
+    report->state = MOUNT_KEEPS_ALL;
     text_copy(report->text, sizeof report->text, slice_from(text.text));
 }

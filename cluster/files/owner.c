@@ -3,12 +3,15 @@
  * A restored or copied node often has its original's settings. The original's newer files are not
  * in its history, so it would delete them (collect.c). The file OWNER in the folder prevents that:
  *
- *   the cluster's id in hex | the node's name | an event's number | its digest in hex
+ *   cluster's id | node's name | raft id | data directory's identity | event's number | its digest
  *
- * It is one line, with spaces between these. A restore makes a new cluster, so the id tells it from
- * the original. A copy has the same id, but lacks what the original has stored since. So the owner
- * writes its newest event there after each new file, and a node deletes only if it has that event.
- * A member that has lost its data becomes the owner again once it has the history.
+ * It is one line, with spaces between these. A restore makes a new cluster, and a copy of the data
+ * directory has another identity. An image of the whole disk has the same one, but lacks what the
+ * original has stored since. So the owner writes its newest event there after each new file, and a
+ * node deletes only if it has that event.
+ *
+ * A member that has lost its data gets a new raft id from its cluster. With that, it becomes the
+ * owner again once it has the history.
  *
  * The first node that finds no such file becomes the owner.
  */
@@ -40,16 +43,19 @@ static enum verdict judge(const struct files *files, const struct event_meta *me
                           struct slice line)
 {
     LOCAL_BUF(identity, LINE_SIZE);
-    uint64_t number;
+    uint64_t id, data_identity, number;
     struct digest digest;
     struct event event;
     if (line.len == 0) return IS_OURS;
     add_identity(&identity, &files->view);
     if (!slice_starts(line, buf_slice(&identity))) return IS_FOREIGN;
     line = slice_skip(line, identity.len);
-    if (!slice_to_u64(slice_cut(&line, ' '), &number) ||
+    if (!slice_to_bytes(slice_cut(&line, ' '), &id, sizeof id) ||
+        !slice_to_bytes(slice_cut(&line, ' '), &data_identity, sizeof data_identity) ||
+        !slice_to_u64(slice_cut(&line, ' '), &number) ||
         !slice_to_bytes(slice_cut(&line, '\n'), &digest, sizeof digest))
         return IS_FOREIGN;
+    if (id == files->view.id && data_identity != files->options.data_identity) return IS_FOREIGN;
     if (number == 0) return IS_OURS;
     if (number > meta->number || event_reader_get(files->reader, number, &event, NULL) != 0)
         return IS_OPEN;
@@ -63,7 +69,10 @@ static void renew(const struct files *files, const char *path, const struct even
 {
     LOCAL_BUF(line, LINE_SIZE);
     add_identity(&line, &files->view);
-    buf_printf(&line, "%" PRIu64 " ", meta->number);
+    buf_add_hex(&line, &files->view.id, sizeof files->view.id);
+    buf_add_char(&line, ' ');
+    buf_add_hex(&line, &files->options.data_identity, sizeof files->options.data_identity);
+    buf_printf(&line, " %" PRIu64 " ", meta->number);
     buf_add_hex(&line, &meta->digest, sizeof meta->digest);
     buf_add_char(&line, '\n');
     if (slice_equal(buf_slice(&line), old)) return;
@@ -75,10 +84,10 @@ static void renew(const struct files *files, const char *path, const struct even
 
 static enum verdict look(struct files *files)
 {
-    char path[FILE_DIR_MAX + sizeof "/OWNER"];
+    char path[FILE_DIR_MAX + sizeof "/" FILE_OWNER];
     LOCAL_BUF(line, LINE_SIZE);
     struct event_meta meta;
-    snprintf(path, sizeof path, "%s/OWNER", files->disk.dir);
+    snprintf(path, sizeof path, "%s/" FILE_OWNER, files->disk.dir);
     int rv = file_load(path, &line, NULL);
     if (rv == ERR_NOT_FOUND && mount_confirm(files)) rv = 0;
     if (rv != 0) return mount_confirm(files) ? IS_FOREIGN : IS_OPEN;

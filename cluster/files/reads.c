@@ -45,8 +45,16 @@ static bool mend(struct files *files, const struct file_request *request)
     return is_mended;
 }
 
+/* Mends a damaged piece if it can. */
+static bool stays_troubled(struct files *files, const struct file_request *request)
+{
+    if (!request->file.is_sent || files->is_stopping || mount_hides_files(&files->mount.report))
+        return false;
+    return request->is_damaged ? !mend(files, request) : request->ask.status != 0;
+}
+
 void reads_step(struct files *files,
-                void (*on_trouble)(struct files *, const struct file_request *))
+                bool (*on_trouble)(struct files *, const struct file_request *))
 {
     struct file_request *request, *next;
     DL_FOREACH_SAFE(files->reads, request, next) {
@@ -54,11 +62,11 @@ void reads_step(struct files *files,
         if (!request->ask.is_done) continue;
         DL_DELETE(files->reads, request);
         if (request->ask.status == ERR_NO_LEADER && files_try_later(files, request)) continue;
-        if (request->file.is_sent && !files->is_stopping &&
-            !mount_hides_files(&files->mount.report) &&
-            !(request->is_damaged ? mend(files, request) : request->ask.status == 0))
-            on_trouble(files, request);
+        int status = files->is_stopping ? ERR_CLOSED : request->ask.status;
+        if (stays_troubled(files, request) && !on_trouble(files, request) &&
+            status == ERR_NOT_FOUND)
+            status = ERR_AWAY;
         take(request, &request->ask.piece);
-        file_request_end(request, files->is_stopping ? ERR_CLOSED : request->ask.status);
+        file_request_end(request, status);
     }
 }

@@ -18,7 +18,8 @@ enum {
     STEP_FILES = 200,
     RETRY_MIN_MS = 2000,
     RETRY_MAX_MS = 60 * 1000,
-    RETRY_PAUSES = 10, /* the pause after a retry is this many times as long as it took */
+    RETRY_PAUSES = 10,        /* the pause after a retry is this many times as long as it took */
+    DOUBT_MS = 6 * 60 * 1000, /* longer than rclone remembers a listing */
     AUDIT_FIRST_MS = 10 * 60 * 1000,
     AUDIT_DAYS = 30,
     DAY_MS = 24 * 3600 * 1000
@@ -27,8 +28,9 @@ enum {
 struct trouble {
     struct file_walk at;
     bool is_lost;
-    bool needs_absent; /* as in struct ask */
-    bool is_damaged;   /* the file is here, but its piece at `offset` is damaged */
+    uint64_t missed_ms; /* since then, each retry has found it nowhere; 0: the last one did not */
+    bool needs_absent;  /* as in struct ask */
+    bool is_damaged;    /* the file is here, but its piece at `offset` is damaged */
     uint64_t offset;
 };
 
@@ -117,21 +119,36 @@ static bool locate(const struct files *files, const struct file_ref *file, struc
     return false;
 }
 
-void repair_note(struct files *files, const struct file_request *read)
+/* Returns the file's trouble, or NULL if it needs none. */
+static struct trouble *note(struct files *files, const struct file_request *read)
 {
     struct repair *repair = &files->repair;
     struct file_walk at;
-    if (!locate(files, &read->file, &at)) return;
+    if (!locate(files, &read->file, &at)) return NULL;
     struct trouble *trouble = find_trouble(repair, at);
     if (trouble == NULL && !read->is_damaged) {
-        if (at.number >= repair->walk.number) return; /* the walk will get there */
+        if (at.number >= repair->walk.number) return NULL; /* the walk will get there */
         /* A file seldom vanishes alone. */
         if (files->audit.walk.number == 0) files->audit.next_ms = clock_ms();
     }
     if (trouble == NULL) trouble = add_trouble(repair, at);
-    if (!read->is_damaged || (trouble->is_damaged && trouble->offset < read->offset)) return;
+    if (!read->is_damaged || (trouble->is_damaged && trouble->offset < read->offset))
+        return trouble;
     trouble->is_damaged = true;
     trouble->offset = read->offset;
+    return trouble;
+}
+
+bool repair_note(struct files *files, const struct file_request *read)
+{
+    const struct trouble *trouble = note(files, read);
+    return files->options.mount_check == NULL || (trouble != NULL && trouble->is_lost);
+}
+
+/* mergerfs shows a folder as empty while it cannot list it, although files.mount_check is there. */
+static bool is_beyond_doubt(const struct files *files, const struct trouble *trouble)
+{
+    return files->options.mount_check == NULL || clock_ms() - trouble->missed_ms >= DOUBT_MS;
 }
 
 /* Goes on after the wanted file. */
@@ -149,7 +166,9 @@ static void settle(struct files *files, int status)
         return;
     }
     struct trouble trouble = repair->troubles[repair->tried++];
-    if (status == ERR_NOT_FOUND && !trouble.is_lost) {
+    if (status != ERR_NOT_FOUND) trouble.missed_ms = 0;
+    if (status == ERR_NOT_FOUND && trouble.missed_ms == 0) trouble.missed_ms = clock_ms();
+    if (status == ERR_NOT_FOUND && !trouble.is_lost && is_beyond_doubt(files, &trouble)) {
         log_warn("a file is lost", "number=%" PRIu64 " note=\"no member has it\"",
                  trouble.at.number);
         trouble.is_lost = true;
@@ -285,8 +304,8 @@ void repair_status(const struct files *files, struct files_status *status)
         if (trouble->is_lost) continue;
         uint64_t number = trouble->at.number;
         if (number < status->lacks_from) status->lacks_from = number;
-        if (number < status->awaits_from && !trouble->needs_absent && !trouble->is_damaged)
-            status->awaits_from = number;
+        bool is_awaited = !trouble->needs_absent && !trouble->is_damaged && trouble->missed_ms == 0;
+        if (number < status->awaits_from && is_awaited) status->awaits_from = number;
     }
 }
 

@@ -8,10 +8,10 @@
 /* Heartbeats carry these, so append new ones. */
 enum mount_state {
     MOUNT_USABLE,
-    MOUNT_FOREIGN, /* usable, but another node owns the folder, so this one deletes nothing */
-    MOUNT_BROKEN,  /* it can be read, but takes no files */
-    MOUNT_AWAY,    /* the node cannot tell which files it has */
-    MOUNT_STALLED  /* the files thread is stuck; only the domain thread can report this */
+    MOUNT_KEEPS_ALL, /* usable, but the node may not or cannot delete there */
+    MOUNT_BROKEN,    /* it can be read, but takes no files */
+    MOUNT_AWAY,      /* the node cannot tell which files it has */
+    MOUNT_STALLED    /* the files thread is stuck; only the domain thread can report this */
 };
 
 struct mount_report { /* about the folder of a node's files (mount.c) */

@@ -45,7 +45,7 @@ int file_try_read(const char *path)
     int rv = file_read(fd, &byte, 1, &len), error = errno;
     close(fd);
     errno = error;
-    return rv == 0 || error == EISDIR ? 0 : -1;
+    return rv;
 }
 
 int file_load(const char *path, struct buf *out, struct errmsg *errmsg)
@@ -178,6 +178,14 @@ int file_room_error(const char *dir, uint64_t bytes)
     int error = fallocate(fd, 0, 0, (off_t)bytes) == 0 ? 0 : room_error(errno);
     close(fd);
     return error;
+}
+
+uint64_t file_identity(const char *path)
+{
+    struct statx about;
+    if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &about) != 0) return 0;
+    if ((about.stx_mask & STATX_BTIME) == 0) return about.stx_ino; /* new disks repeat these */
+    return (uint64_t)about.stx_btime.tv_sec * 1000000000 + about.stx_btime.tv_nsec;
 }
 
 int file_exists(const char *path, bool *is_there, struct errmsg *errmsg)

@@ -16,7 +16,7 @@ int file_write(int fd, struct slice bytes);
 int file_read(int fd, char *into, size_t size, size_t *len);
 
 /* Reads the first byte, if there is one. A mount may still know a file's name when its server is
- * gone. A directory passes. Returns 0, or -1 with errno. */
+ * gone. Returns 0, or -1 with errno. */
 int file_try_read(const char *path);
 
 /* Appends a whole file. Returns 0, ERR_NOT_FOUND, ERR_TOO_LARGE if it does not fit, or ERR_IO. */
@@ -50,6 +50,10 @@ int file_sync_parent(const char *path, struct errmsg *errmsg);
 /* Checks whether a file of `bytes` bytes would fit into this directory: allocates one without a
  * name and releases it. Returns ENOSPC or EDQUOT if not, otherwise 0, also if it cannot tell. */
 int file_room_error(const char *dir, uint64_t bytes);
+
+/* Returns a number that a file keeps when it is renamed or changed, and that a copy does not have.
+ * Returns 0 if the file is missing. */
+uint64_t file_identity(const char *path);
 
 /* Sets `is_there`. Returns 0, or ERR_IO if the system does not say. */
 int file_exists(const char *path, bool *is_there, struct errmsg *errmsg);

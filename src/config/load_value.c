@@ -126,12 +126,14 @@ static bool has_hash_comment(const struct setting *setting, struct slice value)
     return false;
 }
 
-/* Is there a file or directory with exactly this name, including quotes? */
+/* Is there a file or directory with exactly this name, including its quotes? Any other path is left
+ * alone, because it may lead to a mount that hangs. */
 static bool names_existing(const struct setting *setting, struct slice value)
 {
     char path[CONFIG_FILE_PATH_MAX + 1];
     bool is_path = strcmp(setting->argument, "DIR") == 0 || strcmp(setting->argument, "FILE") == 0;
-    if (!is_path || value.len == 0 || value.len >= sizeof path) return false;
+    bool has_quote = slice_find(value, '"') < value.len || slice_find(value, '\'') < value.len;
+    if (!is_path || !has_quote || value.len >= sizeof path) return false;
     memcpy(path, value.at, value.len);
     path[value.len] = '\0';
     return access(path, F_OK) == 0;

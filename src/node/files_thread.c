@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/platform.h"
 #include "base/reserve.h"
@@ -71,29 +72,14 @@ static void on_status(void *owner, const struct files_status *status)
     mailbox_send(thread->domain, &msg->msg);
 }
 
-static void note_sent(void *owner, const struct stored_file *file)
-{
-    *(bool *)owner |= file->ref.is_sent;
-}
-
-static bool has_sent_files(const char *dir)
-{
-    struct file_store store;
-    bool has_any = false;
-    file_store_init(&store, dir);
-    for (size_t bucket = 0; bucket < FILE_BUCKETS && !has_any; bucket++)
-        (void)file_store_list(&store, bucket, note_sent, &has_any);
-    return has_any;
-}
-
 int files_thread_check_dir(const struct config *config, bool is_restored, struct errmsg *errmsg)
 {
     char inside[CONFIG_FILES_DIR_SIZE];
     const char *dir = config->files.dir;
     struct errmsg advice;
     snprintf(inside, sizeof inside, "%s/files", config->node.data_dir);
-    if (dir[0] == '\0' || !has_sent_files(inside) || !files_mount_answers(config) ||
-        has_sent_files(dir))
+    if (dir[0] == '\0' || !file_store_is_used(inside) || !files_mount_answers(config) ||
+        file_store_is_used(dir))
         return 0;
     /* An existing folder may be a mount point, which mv cannot replace. */
     bool exists = access(dir, F_OK) == 0;
@@ -129,6 +115,9 @@ int files_thread_start(struct files_thread **out, const struct files_thread_opti
                                   .max_total = config->files.max_total,
                                   .on_status = on_status,
                                   .owner = thread};
+    char lock[CONFIG_FILES_DIR_SIZE];
+    snprintf(lock, sizeof lock, "%s/LOCK", config->node.data_dir);
+    files.data_identity = file_identity(lock);
     bool answers = files_mount_answers(config);
     files.min_free = answers ? reserve_on(files.dir) : 0;
     if (files.min_free == 0) files.min_free = config->files.min_free; /* its disk is unknown */

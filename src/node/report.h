@@ -67,6 +67,7 @@ struct report {
     uint64_t projected;    /* and how many are in the projections */
     bool is_projecting;    /* they are being built from the start of the history */
     bool awaits_counts;    /* they lack events that the node had when it caught up */
+    bool are_files_late;   /* files.dir has not answered for some seconds */
     bool has_markers;      /* the web threads have the other nodes' read markers */
     uint64_t rooms, people;
     uint64_t history_bytes, raft_bytes, free_bytes;

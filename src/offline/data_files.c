@@ -57,6 +57,7 @@ static void find_own(struct data_files *files, const char *named)
     snprintf(dir, sizeof dir, "%s/files", files->data_dir);
     files->is_outside = named != NULL;
     file_store_init(&files->disk, named == NULL ? dir : named);
+    files->was_used = files->is_outside && !files->is_away && file_store_is_used(named);
     reserve_keep_for_history(files->data_dir, 0);
     mem_free(config);
 }
@@ -400,8 +401,18 @@ static void take_back(const struct data_files *files)
     if (files->has_made_dir) fresh_dir_remove_files(files->disk.dir);
 }
 
+/* Releases up to 0.5.0 wrote no such file. Any text in it that is not the node's own will do. */
+int data_files_disown(const struct data_files *files, struct errmsg *errmsg)
+{
+    char path[FILE_DIR_MAX + sizeof "/" FILE_OWNER];
+    snprintf(path, sizeof path, "%s/" FILE_OWNER, files->disk.dir);
+    if (!files->was_used || access(path, F_OK) == 0) return 0;
+    return file_save(files->disk.dir, FILE_OWNER, slice_of("an earlier node\n"), errmsg);
+}
+
 static int finish(struct data_files *files, struct fresh_dir *dir, int rv, struct errmsg *errmsg)
 {
+    if (rv == 0) rv = data_files_disown(files, errmsg);
     if (rv != 0) {
         take_back(files);
         fresh_dir_abandon(dir);

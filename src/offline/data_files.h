@@ -28,6 +28,7 @@ struct data_files {
     const char *from_option; /* the option that names it */
     bool is_outside;         /* files.dir is set */
     bool is_away;            /* its mount is missing or hangs */
+    bool was_used;           /* it had sent files before this command */
     bool is_open, has_made_dir;
     bool may_lack;         /* --without-files */
     uint64_t count, bytes; /* of the sound files */
@@ -53,6 +54,10 @@ void data_files_pass(struct data_files *files, const struct event *event,
                      const struct file_info *file, const struct progress *progress);
 /* Returns ERR_DATA if a file is lacking, unless may_lack is set. */
 int data_files_judge(const struct data_files *files, struct errmsg *errmsg);
+
+/* Call it before the data directory becomes a new cluster. The files that files.dir already had
+ * may be those of a node that still needs them, so the new one must not delete there. */
+int data_files_disown(const struct data_files *files, struct errmsg *errmsg);
 
 struct fresh_dir;
 /* For restore and import: if `rv` is 0, adds the files, and then does fresh_dir_finish. Without

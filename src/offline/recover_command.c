@@ -339,6 +339,7 @@ static int make_alone(struct recover *recover, char aside[PATH_SIZE])
     crypto_random(cluster, sizeof cluster);
     int rv = take_up(recover);
     if (rv == 0) rv = data_files_check(&recover->files, recover->store, &recover->errmsg);
+    if (rv == 0) rv = data_files_disown(&recover->files, &recover->errmsg);
     if (rv == 0) rv = move_raft_aside(recover, aside);
     if (rv == 0) rv = event_store_rebind(recover->store, cluster, &recover->errmsg);
     if (rv != 0) return rv;

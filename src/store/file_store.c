@@ -457,11 +457,12 @@ int file_store_mend(const struct file_store *store, const struct file_ref *file,
     return rv;
 }
 
-void file_store_remove(const struct file_store *store, const struct file_ref *file)
+bool file_store_remove(const struct file_store *store, const struct file_ref *file)
 {
     char path[PATH_SIZE];
-    if (unlink(path_of(path, store, file)) != 0 && errno != ENOENT)
-        log_warn("file not deleted", "path=%s reason=\"%s\"", path, strerror(errno));
+    if (unlink(path_of(path, store, file)) == 0 || errno == ENOENT) return true;
+    log_warn("file not deleted", "path=%s reason=\"%s\"", path, strerror(errno));
+    return false;
 }
 
 struct listing {
@@ -496,4 +497,19 @@ int file_store_list(const struct file_store *store, size_t bucket,
     struct listing listing = {.store = store, .on_file = on_file, .owner = owner};
     int rv = file_list(bucket_path(path, store, bucket), on_name, &listing, NULL);
     return rv == ERR_NOT_FOUND ? 0 : rv;
+}
+
+static void note_sent(void *owner, const struct stored_file *file)
+{
+    *(bool *)owner |= file->ref.is_sent;
+}
+
+bool file_store_is_used(const char *dir)
+{
+    struct file_store store;
+    bool has_any = false;
+    file_store_init(&store, dir);
+    for (size_t bucket = 0; bucket < FILE_BUCKETS && !has_any; bucket++)
+        (void)file_store_list(&store, bucket, note_sent, &has_any);
+    return has_any;
 }

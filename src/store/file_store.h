@@ -19,6 +19,8 @@
 #include "base/shared.h"
 #include "chat/files.h"
 
+#define FILE_OWNER "OWNER"
+
 enum { FILE_BUCKETS = 256, FILE_DIR_MAX = 400 };
 
 struct file_store {
@@ -115,7 +117,8 @@ int file_store_read(const struct file_store *store, const struct file_ref *file,
 /* Overwrites a damaged piece of a sent file, durably. */
 int file_store_mend(const struct file_store *store, const struct file_ref *file, uint64_t offset,
                     const struct file_piece *piece);
-void file_store_remove(const struct file_store *store, const struct file_ref *file);
+/* Returns false, and logs why, if the file stays. */
+bool file_store_remove(const struct file_store *store, const struct file_ref *file);
 
 static inline size_t file_bucket(const struct file_id *id)
 {
@@ -130,3 +133,5 @@ struct stored_file {
 /* Lists one of the FILE_BUCKETS folders, without names that are not ours. on_file may remove. */
 int file_store_list(const struct file_store *store, size_t bucket,
                     void (*on_file)(void *owner, const struct stored_file *file), void *owner);
+/* Does the directory have any sent file? */
+bool file_store_is_used(const char *dir);

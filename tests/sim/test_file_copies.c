@@ -364,6 +364,23 @@ static void a_piece_that_is_damaged_everywhere_counts_as_lost(void **state)
     WAIT_FOR(at(0)->files_status.lost == 0);
 }
 
+static void on_a_mount_a_file_counts_as_lost_only_after_minutes(void **state)
+{
+    struct known_file *file = send_to_all(SMALL);
+    at(0)->files->options.mount_check = "/dev/zero";
+    file->is_acknowledged = false; /* or the checker would complain */
+    for (unsigned place = 0; place < 3; place++)
+        delete_copy(place, file);
+    for (unsigned minute = 0; minute < 6; minute++) {
+        assert_int_equal(read_piece(0, file, 0), ERR_AWAY);
+        assert_int_equal(at(0)->files_status.lost, 0);
+        simulation_run(&cluster, MINUTE_MS);
+    }
+    WAIT_FOR(at(0)->files_status.lost == 1);
+    assert_int_equal(read_piece(0, file, 0), ERR_NOT_FOUND);
+    remove_message(0, file);
+}
+
 static void the_audit_finds_damage_that_nobody_reads(void **state)
 {
     const struct known_file *damaged = send_to_all(LARGE), *missing = send_to_all(SMALL);
@@ -683,6 +700,7 @@ int main(void)
         TEST(a_damaged_upload_can_be_repeated),
         TEST(two_nodes_mend_each_other),
         TEST(a_piece_that_is_damaged_everywhere_counts_as_lost),
+        TEST(on_a_mount_a_file_counts_as_lost_only_after_minutes),
         TEST(the_audit_finds_damage_that_nobody_reads),
         TEST(a_new_member_serves_at_once_and_fills_up),
         TEST(a_node_that_has_just_started_waits_for_the_others),

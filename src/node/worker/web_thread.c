@@ -553,6 +553,15 @@ static void on_file(void *owner, const struct round_trip *trip)
     shared_unref(msg->request.bytes);
 }
 
+/* A browser sends its messages in order, so one with files gives up early. */
+static bool would_hang(const struct report *report, const struct file_request *request)
+{
+    if (report == NULL) return false;
+    if (report->are_files_late && request->task == FILE_SECURE) return true;
+    const struct member_status *self = cluster_self(&report->cluster);
+    return self != NULL && self->mount.state == MOUNT_STALLED;
+}
+
 void web_thread_files(struct web_thread *thread, const struct file_request *request,
                       void (*done)(void *owner, const struct file_request *request), void *owner)
 {
@@ -560,9 +569,7 @@ void web_thread_files(struct web_thread *thread, const struct file_request *requ
     *msg = (struct file_msg){.trip = {.msg.kind = MSG_FILE, .done = on_file, .owner = owner},
                              .request = *request,
                              .on_result = done};
-    const struct member_status *self =
-        thread->report == NULL ? NULL : cluster_self(&thread->report->cluster);
-    bool is_stalled = self != NULL && self->mount.state == MOUNT_STALLED;
+    bool is_stalled = would_hang(thread->report, request);
     if (is_stalled) { /* it would wait for nothing, so it comes straight back */
         msg->request.status = ERR_AWAY;
         msg->trip.msg.kind = MSG_RETURNED;

@@ -78,6 +78,13 @@ else if (apart(import.meta.url))
       }
     });
 
+    step('a mount that hangs stops neither a command nor the start', async () => {
+      await tea.must(`systemctl stop livetea; kill -STOP $(pidof mergerfs)
+        timeout 20 systemctl start livetea; timeout 10 livetea send lobby --as kari plain
+        kill -CONT $(pidof mergerfs)`);
+      await eventually(`${old.get} | grep -x old`);
+    });
+
     step('another machine can neither take the prefix by mistake, nor change it', async () => {
       await tea.must(`echo ffffffffffffffffffffffffffffffff >first-id
         systemctl restart livetea-bucket`);
@@ -89,12 +96,14 @@ else if (apart(import.meta.url))
         );
       const { out } = await tea.run("find /srv/livetea/old -name '*.*.*' -delete");
       assert.match(out, /Read-only file system/);
+      await tea.must(`livetea remove lobby ${old.number}`);
+      await eventually("livetea status | grep 'cannot delete removed files'");
+      assert.equal(await sentFiles('/var/bucket'), 1);
     });
 
     step('on the machine that has claimed it, a removal deletes the object', async () => {
       await tea.must('livetea-bucket claim --force; systemctl restart livetea-bucket');
-      await eventually(`${old.get} | grep -x old`);
-      await tea.must(`livetea remove lobby ${old.number}`);
+      await eventually(`livetea status; livetea remove lobby ${fresh.number}`);
       await until('it is gone', async () => (await sentFiles('/var/bucket')) === 0, 20_000, 200);
     });
   });

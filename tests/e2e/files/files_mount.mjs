@@ -81,6 +81,12 @@ function assertAway({ status, text }) {
 
 const tryUpload = node => transfer(node, 'POST /api/uploads?name=late.txt', 'late');
 
+function trySend(node, { upload: token }, options) {
+  const message = JSON.stringify({ sender: 'kari', files: [token] });
+  const headers = { 'content-type': 'application/json' };
+  return transfer(node, 'POST /api/rooms/lobby/messages', message, { headers, ...options });
+}
+
 async function remove(cluster, { number }) {
   const { code, err } = await cluster.cli(['remove', 'lobby', String(number)]);
   assert.equal(code, 0, err);
@@ -103,9 +109,7 @@ describe('a mount for files', { concurrency: true }, () => {
     const waiting = await upload(nodes[1], 'waiting.txt', 'waiting');
     for (const mount of mounts) mount.unmount();
     for (const node of nodes) assertAway(await download(node, plan.url));
-    const message = JSON.stringify({ sender: 'kari', files: [waiting.upload] });
-    const headers = { 'content-type': 'application/json' };
-    assertAway(await transfer(nodes[1], 'POST /api/rooms/lobby/messages', message, { headers }));
+    assertAway(await trySend(nodes[1], waiting));
     await nodes[2].kill();
     nodes[2].start();
     await until('tea-3 says why it gives way to the others', async () =>
@@ -123,9 +127,9 @@ describe('a mount for files', { concurrency: true }, () => {
     assert.equal((await send(nodes[1], 'lobby', [waiting.upload])).status, 201);
     for (const node of nodes) assert.doesNotMatch(node.log(), /a file is lost/);
 
-    // A file that is really gone is still reported.
+    // The mount may be hiding it. sim.file_copies waits until it counts as lost.
     for (const { dir } of mounts) execFileSync('find', [dir, '-name', `${plan.id}*`, '-delete']);
-    assert.equal((await download(nodes[0], plan.url)).status, 410);
+    assertAway(await download(nodes[0], plan.url));
   });
 
   test('that hangs stops neither the start nor a message, and is named', limit, async t => {
@@ -133,6 +137,7 @@ describe('a mount for files', { concurrency: true }, () => {
     const [[node], [mount]] = [nodes, mounts];
     await node.start().ready();
     const plan = await sendOne(node, 'the plan');
+    const waiting = await upload(node, 'waiting.txt', 'waiting');
     await node.stop();
     mount.unmount();
     await node.start().ready();
@@ -147,6 +152,8 @@ describe('a mount for files', { concurrency: true }, () => {
     await node.start().ready(30_000);
     const answer = download(node, plan.url);
     await node.post('lobby', 'plain');
+    await pause(10_000); // a browser sends again after this time
+    assertAway(await trySend(node, waiting, { ms: 10_000 }));
     await statusSays(cluster, 1, RegExp(`tea-1 gets no answer from .*${mount.dir}`), 60_000);
     assertAway(await download(node, plan.url));
     assertAway(await tryUpload(node));
@@ -171,28 +178,49 @@ describe('a mount for files', { concurrency: true }, () => {
     await assertServes(nodes[0], await sendOne(nodes[0], 'the plan'));
   });
 
-  for (const how of ['restored', 'copied'])
-    test(`is safe from a ${how} node, until the operator gives it away`, limit, async t => {
-      const { cluster, nodes, mounts } = await prepare(t, 1);
-      const [[node], [mount]] = [nodes, mounts];
-      const [backup, copy] = [`${cluster.dir}/chat.bak`, `${cluster.dir}/copy`];
-      await node.start().ready();
-      const plan = await sendOne(node, 'the plan');
-      assert.equal((await cluster.cli(['backup', backup])).code, 0);
-      await node.stop();
+  async function restore({ cluster, node, backup }) {
+    fs.rmSync(node.dataDir, { recursive: true });
+    const args = ['restore', backup, '--data-dir', node.dataDir, '--node-name', node.name];
+    assert.equal((await cluster.cli(args, { env: node.env })).code, 0);
+  }
+
+  // Each puts another node in the place of the stopped one.
+  const impostors = {
+    'a restored node': restore,
+    'a restored node, if release 0.5.0 has filled it': scene => {
+      fs.rmSync(scene.owner);
+      return restore(scene);
+    },
+    'a fresh copy of its node': ({ node, copy }) => {
+      execFileSync('cp', ['-a', node.dataDir, copy]);
+      fs.rmSync(node.dataDir, { recursive: true });
+      fs.renameSync(copy, node.dataDir);
+    },
+    "an older image of its node's disk": async ({ node, copy, owner }) => {
       execFileSync('cp', ['-a', node.dataDir, copy]);
       await node.start().ready();
       const { number } = await sendOne(node, 'only the original has this');
-      const owner = `${mount.dir}/OWNER`;
       await until('OWNER has it', () => fs.readFileSync(owner, 'utf8').includes(` ${number} `));
       await node.stop();
-
+      fs.renameSync(`${node.dataDir}/LOCK`, `${copy}/LOCK`); // an image has the same inodes
       fs.rmSync(node.dataDir, { recursive: true });
-      if (how === 'copied') fs.renameSync(copy, node.dataDir);
-      else {
-        const args = ['restore', backup, '--data-dir', node.dataDir, '--node-name', node.name];
-        assert.equal((await cluster.cli(args, { env: node.env })).code, 0);
-      }
+      fs.renameSync(copy, node.dataDir);
+    },
+  };
+
+  for (const [whom, replace] of Object.entries(impostors))
+    test(`is safe from ${whom}, until the operator gives it away`, limit, async t => {
+      const { cluster, nodes, mounts } = await prepare(t, 1);
+      const [[node], [mount]] = [nodes, mounts];
+      const [backup, copy] = [`${cluster.dir}/chat.bak`, `${cluster.dir}/copy`];
+      const owner = `${mount.dir}/OWNER`;
+      await node.start().ready();
+      const plan = await sendOne(node, 'the plan');
+      assert.equal((await cluster.cli(['backup', backup])).code, 0);
+      await until('the folder has an owner', () => fs.existsSync(owner));
+      await node.stop();
+
+      await replace({ cluster, node, backup, copy, owner });
       await node.start().ready();
       await assertServes(node, plan);
       await remove(cluster, plan);
