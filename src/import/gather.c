@@ -381,6 +381,13 @@ static int on_record(void *owner, const struct json *record)
     return take_message(gathering, record, subtype, at_us);
 }
 
+static int ignore_record(void *owner, const struct json *record)
+{
+    (void)owner;
+    (void)record;
+    return 0;
+}
+
 static int read_day(struct gathering *gathering, const struct export_entry *day)
 {
     struct import *import = gathering->import;
@@ -390,7 +397,9 @@ static int read_day(struct gathering *gathering, const struct export_entry *day)
     gathering->folder = day->key;
     struct report_counts counts = import->report.counts;
     size_t items = import->spool.count, early = gathering->early.len;
-    int rv = export_records(day, on_record, gathering, &import->errmsg);
+    /* A returning message takes its original's id. That must not happen on a day that is skipped. */
+    int rv = import->is_return ? export_records(day, ignore_record, NULL, &import->errmsg) : 0;
+    if (rv == 0) rv = export_records(day, on_record, gathering, &import->errmsg);
     if (rv != ERR_FORMAT) return rv;
     if (!import->options->incomplete) {
         struct errmsg why = import->errmsg;

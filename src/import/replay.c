@@ -190,7 +190,9 @@ static void send_reactions(struct replay *replay, const struct message *message,
         buf_reset(text);
         buf_add_char(text, '+');
         struct slice name = spool_take_text(&rest);
-        if (!slack_emoji_add(text, name)) {
+        if (text_is_emoji(name)) { /* our own export has the emoji if Slack has no name for it */
+            buf_add(text, name);
+        } else if (!slack_emoji_add(text, name)) {
             name = slice_first(slice_cut(&name, ':'), REACTION_BYTES_MAX);
             buf_printf(text, ":%.*s:", (int)name.len, name.len == 0 ? "" : name.at);
         }

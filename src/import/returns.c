@@ -147,30 +147,32 @@ bool returns_sign(struct import *import, struct person *person, uint64_t number,
 
 /* ---- the room when it was deleted ---- */
 
-enum place { PLACE_LEFT = 1, PLACE_MEMBER, PLACE_MANAGER };
+enum place { PLACE_LEFT = 1, PLACE_MEMBER };
 
 struct former {
     char key[ROOM_MAX + 1];
-    uint64_t deleted;     /* the number of that event */
-    struct shared *state; /* without its texts */
-    struct table places;  /* by account: enum place */
-    struct buf people;    /* the ids in `places` */
-    bool has_topic;       /* the exported description was still the room's */
-    bool is_renamed;      /* since the export, which has the only name that is left */
+    uint64_t deleted;       /* the number of that event */
+    struct shared *state;   /* without its texts */
+    struct table places;    /* by account: enum place */
+    struct buf people;      /* the ids in `places` */
+    struct table appointed; /* by account: the number of the event that made it a manager, or 0 */
+    uint64_t described;     /* the number of the exported description; 0 if the room has lost it */
+    bool is_renamed;        /* since the export, which has the only name that is left */
 };
 
 static void note_places(struct former *former, const struct event *event)
 {
     struct id_list people;
     enum place place = event->kind == EVENT_MEMBER_REMOVED ? PLACE_LEFT : PLACE_MEMBER;
-    bool is_appointment = event->kind == EVENT_MANAGER_SET;
-    if (is_appointment && slice_starts(event->body, slice_of("+"))) place = PLACE_MANAGER;
+    bool appoints = event->kind == EVENT_MANAGER_SET && slice_starts(event->body, slice_of("+"));
     membership_subjects(&people, event);
     for (size_t i = 0; i < people.count; i++) {
         struct slice id = slice_make(&people.ids[i], sizeof *people.ids);
         uint64_t *known = table_at(&former->places, id);
         if (*known == 0) buf_add(&former->people, id);
-        if (*known != PLACE_MANAGER || place == PLACE_LEFT || is_appointment) *known = place;
+        *known = place;
+        if (event->kind != EVENT_MEMBERS_ADDED)
+            *table_at(&former->appointed, id) = appoints ? event->number : 0;
     }
 }
 
@@ -182,22 +184,26 @@ static void note_event(struct import *import, const struct room *room, struct fo
     if (kind_has(event->kind, KIND_MEMBERSHIP) && event->kind != EVENT_ROOM_MARKED)
         note_places(former, event);
     if (is_room_change(event)) former->state = room_state_apply(former->state, event, &replaced);
-    if (event->kind == EVENT_ROOM_DESCRIBED)
-        former->has_topic = (event->at_ms <= room->until_ms || event->is_imported) &&
-                            known_fact(import, FACT_PURGE, sender) < event->number;
+    if (event->kind == EVENT_ROOM_DESCRIBED) {
+        bool is_exported = event->at_ms <= room->until_ms || event->is_imported;
+        bool is_purged = known_fact(import, FACT_PURGE, sender) > event->number;
+        former->described = is_exported && !is_purged ? event->number : 0;
+    }
     if (event->kind == EVENT_ROOM_RENAMED && !event->is_imported)
         former->is_renamed = event->at_ms > room->until_ms;
     if (event->kind == EVENT_DESCRIPTION_REMOVED && event->at_ms > room->until_ms)
-        former->has_topic = false;
+        former->described = 0;
 }
 
 static void forget(struct former *former)
 {
     shared_unref(former->state);
     table_clear(&former->places);
+    table_clear(&former->appointed);
     buf_reset(&former->people);
     former->state = NULL;
-    former->has_topic = former->is_renamed = false;
+    former->described = 0;
+    former->is_renamed = false;
 }
 
 /* Other rooms may have had the key before or after the one that had the witness. */
@@ -272,15 +278,17 @@ static void return_member(struct import *import, const struct room *room,
                           const struct former *former, const struct sender_id *id)
 {
     const struct account *account = accounts_find(import->chat->accounts, id);
-    uint64_t place = table_get(&former->places, slice_make(id, sizeof *id));
+    struct slice key = slice_make(id, sizeof *id);
+    uint64_t place = table_get(&former->places, key);
     bool is_in = account_membership(account, &room->id) != NULL;
     if (account == NULL || account->role == ROLE_OPERATOR || (is_in && room->is_known)) return;
     const char *why = place == PLACE_LEFT ? NULL : why_out(import, room, former, account);
     if (why != NULL && !account->is_erased) warn_of_absence(import, room, account, why);
     if (place != PLACE_LEFT && why == NULL) {
-        bool is_manager = place == PLACE_MANAGER && !room->is_known && room_takes_manager(account);
+        /* Becoming a guest ends every appointment, without an event in the room. */
+        bool is_manager = table_get(&former->appointed, key) > known_fact(import, FACT_GUEST, key);
         if (!is_in) send_about(import, room, EVENT_MEMBERS_ADDED, id);
-        if (is_manager) send_about(import, room, EVENT_MANAGER_SET, id);
+        if (is_manager && !room->is_known) send_about(import, room, EVENT_MANAGER_SET, id);
         return;
     }
     /* The title of a private room that a bot was in never leads it to a public one. */
@@ -392,14 +400,25 @@ static void create(struct import *import, const struct room *room, const struct 
         (void)writer_in_room(import, NULL, room, EVENT_ROOM_RENAMED, slice_from(room->name));
 }
 
+/* The description keeps its author, so that a later purge of that author deletes it. */
+static void describe(struct import *import, const struct room *room, uint64_t original)
+{
+    struct event event;
+    LOCAL_BUF(bytes, EVENT_BYTES_MAX);
+    if (original == 0 || room->topic[0] == '\0' || !past_get(import, original, &event, &bytes))
+        return;
+    struct person author = {.id = event.sender_id, .role = ROLE_MEMBER};
+    text_copy(author.signature, sizeof author.signature, event.sender);
+    (void)writer_in_room(import, &author, room, EVENT_ROOM_DESCRIBED, slice_from(room->topic));
+}
+
 static void restore_settings(struct import *import, const struct room *room,
                              const struct former *former)
 {
     struct room_state state = room_state_read(shared_slice_or_empty(former->state));
     LOCAL_BUF(retention, CHAT_TEXT_MAX);
     if (accounts_enabled(import->chat->accounts)) create(import, room, &state);
-    if (former->has_topic && room->topic[0] != '\0')
-        (void)writer_in_room(import, NULL, room, EVENT_ROOM_DESCRIBED, slice_from(room->topic));
+    describe(import, room, former->described);
     if (state.slack_id.len > 0)
         (void)writer_in_room(import, NULL, room, EVENT_SLACK_CHANNEL_SET, state.slack_id);
     retention_add(&retention, state.retention_s);

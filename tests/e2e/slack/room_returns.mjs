@@ -11,6 +11,7 @@ import { download, sendFiles } from '../../lib/files.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { blocksOf, commandsOf } from '../../lib/manual.mjs';
 import { fixtures } from '../../lib/old_release.mjs';
+import { writePositions } from '../../lib/read_positions.mjs';
 import { message, room as channel, user } from '../../lib/slack_export.mjs';
 import { story } from '../../lib/story.mjs';
 import { addPerson, ask, enable, must, operate, signIn } from '../../lib/team.mjs';
@@ -148,6 +149,7 @@ test('an agency works for two customers', async () => {
   await as('ola', `PATCH /api/rooms/${acme}/messages/${edited}`, { text: 'a second try' });
   await as('kari', `PATCH /api/rooms/${acme}/messages/${question}`, { pinned: true });
   await react('gus', 'PUT', acme, edited, '👍');
+  await react('ola', 'PUT', acme, linking, '👩🏻‍🤝‍👨🏿'); // Slack has no name for it
   const options = { token: tokens.gus, thread: question, reply_to: linking };
   await sendFiles(site.node, acme, { 'plan.txt': 'the plan' }, options);
   original = await readAcme();
@@ -223,7 +225,8 @@ test('the same export brings it back again, without what was taken away meanwhil
     assert.deepEqual(await membersOf(acme), ['gus', 'kari']);
     const messages = await messagesOf(acme);
     assert.equal(messages[0].replies, 2);
-    assert.ok(messages.every(one => !one.pinned && !one.reactions?.length));
+    assert.ok(messages.every(one => !one.pinned));
+    assert.doesNotMatch(JSON.stringify(messages), /👍/);
   }
   await say('kari', acme, 'unread');
   const unread = async () => (await as('gus', 'GET /api/me/unread')).rooms.map(one => one.messages);
@@ -240,6 +243,9 @@ test('rooms change after the backup, and are deleted', async () => {
   await as('kari', 'PATCH /api/rooms/drafts', { name: 'plans' });
   await as('kari', 'PATCH /api/rooms/plans', { description: 'secret topic' });
   await as('kari', 'PUT /api/rooms/drafts/members/manager', { manager: true });
+  await as('kari', 'PUT /api/rooms/drafts/members/purged', { manager: true });
+  for (const role of ['guest', 'member']) await command('POST /api/accounts/purged/role', { role });
+  tokens.purged = await signIn(site.node, 'purged');
   await create('other', { members: ['ousted'] });
   const kept = await say('erased', 'plans', 'stays');
   await say('kari', 'plans', 'for @Person erased', { reply_to: kept });
@@ -320,8 +326,9 @@ test('nothing returns that was deleted, and nobody who has lost the room', async
   const { name, announcement } = await listed('drafts');
   assert.deepEqual([name, announcement], ['plans', true]);
   assert.match(await site.cli('retention'), /plans.*30 days/);
-  tokens.manager = await signIn(site.node, 'manager');
-  await as('manager', 'PATCH /api/rooms/plans', { announcement: false });
+  const { members } = await as('kari', 'GET /api/rooms/plans/members');
+  const managers = members.filter(one => one.manager).map(one => one.login);
+  assert.deepEqual(managers, ['kari', 'manager']);
 
   assert.deepEqual(await textsOf('alerts'), ['old in alerts', 'a new alert']);
   assert.deepEqual(await textsOf('ideas'), ['old in ideas']);
@@ -338,6 +345,99 @@ test('nothing returns that was deleted, and nobody who has lost the room', async
   assert.ok((await listed(keys.direct)).direct);
   assert.deepEqual([await listed('brief'), await listed('unwanted')], [undefined, undefined]);
   assert.match(await merge(dir), /the import adds 0\./);
+});
+
+alone('people keep their read positions when two rooms become one', limit, async t => {
+  const team = await Site.open(t);
+  await team.node.start().ready();
+  await enable(team.cluster);
+  const readers = { ola: 4, siri: 6, gus: 7 }; // the first seq that each has not seen
+  const admin = await addPerson(team.cluster, 'kari', { role: 'admin' });
+  const ids = {};
+  for (const login in readers)
+    ids[login] = (await must(team.node, 'GET /api/me', await addPerson(team.cluster, login))).id;
+  async function fillRoom() {
+    await must(team.node, 'POST /api/rooms', admin, { name: 'tea', members: Object.keys(ids) });
+    for (const text of ['one', 'two', 'three, @siri'])
+      await must(team.node, 'POST /api/rooms/tea/messages', admin, { text });
+  }
+  await fillRoom();
+  await team.cli('backup', team.at('Mon.bak'));
+  await team.cli('delete-room', 'tea', '--yes');
+  await fillRoom();
+  await team.node.stop();
+  writePositions(
+    team.node,
+    Object.entries(readers).map(([login, seq]) => ({ person: ids[login], room: 'tea', seq })),
+  );
+  await team.start();
+  team.import([exportRooms(team, 'Mon.bak', 'tea').dir, ...(await team.backUp())]);
+  await team.start();
+  for (const [login, expected] of Object.entries({ ola: [[3, 0]], siri: [[1, 1]], gus: [] })) {
+    const token = await signIn(team.node, login);
+    const { rooms } = await until('it has counted', async () => {
+      const unread = await must(team.node, 'GET /api/me/unread', token);
+      return !unread.pending && unread;
+    });
+    assert.deepEqual(
+      rooms.map(one => [one.messages, one.mentions]),
+      expected,
+    );
+  }
+});
+
+/* Deletes a room with two messages in a chat without accounts. Resolves to the site and the export. */
+async function deleteOpenRoom(t) {
+  const open = await Site.open(t);
+  await open.node.start().ready();
+  await sendFiles(open.node, 'plans', { a: 'a' }, { text: 'first', sender: 'Kari' });
+  await open.node.post('plans', 'second', { sender: 'Ola' });
+  await must(open.node, 'PATCH /api/rooms/plans', null, { description: 'mine', sender: 'Kari' });
+  await open.cli('backup', open.at('Mon.bak'));
+  await open.cli('delete-room', 'plans', '--yes');
+  const { dir } = exportRooms(open, 'Mon.bak', 'plans');
+  return { open, dir, day: path.join(dir, 'plans', fs.readdirSync(`${dir}/plans`)[0]) };
+}
+
+alone("a purge after the merge deletes the sender's description", limit, async t => {
+  const { open, dir } = await deleteOpenRoom(t);
+  open.import([dir, ...(await open.backUp())]);
+  await open.start();
+  const read = () => must(open.node, 'GET /api/rooms/plans/messages');
+  const { description, messages } = await read();
+  assert.equal(description, 'mine');
+  await operate(open.cluster, `POST /api/senders/${messages[0].sender_id}/purge`, {
+    confirm: true,
+  });
+  await until('it is deleted', async () => !(await read()).description);
+});
+
+alone('a file returns even if an import from Slack would find it too large', limit, async t => {
+  const { open, dir, day } = await deleteOpenRoom(t);
+  const [sent] = JSON.parse(fs.readFileSync(day, 'utf8'));
+  sent.files[0].size = 100 * 1024 * 1024 + 1;
+  fs.truncateSync(path.join(dir, sent.files[0].url_private), sent.files[0].size);
+  fs.writeFileSync(day, JSON.stringify([sent]));
+  const { stdout } = open.run(['import', 'slack', dir, ...(await open.backUp()), '--dry-run']);
+  assert.match(stdout, /^files +1 +1 +0$/m);
+});
+
+alone('a day that was skipped as damaged can still return from a whole export', limit, async t => {
+  const { open, dir, day } = await deleteOpenRoom(t);
+  const [first, second] = JSON.parse(fs.readFileSync(day, 'utf8'));
+  const whole = JSON.stringify([first]);
+  fs.writeFileSync(`${dir}/plans/2020-01-01.json`, JSON.stringify([second]));
+  fs.writeFileSync(day, whole.slice(0, -1));
+  const now = await open.backUp();
+  open.refuses([dir, ...now], /is cut off/);
+  open.import([dir, ...now, '--incomplete']);
+  await open.start();
+  assert.deepEqual(await open.texts('plans'), ['second']);
+  await open.cli('delete-room', 'plans', '--yes');
+  fs.writeFileSync(day, whole);
+  open.import([dir, ...(await open.backUp())]);
+  await open.start();
+  assert.deepEqual(await open.texts('plans'), ['first', 'second']);
 });
 
 alone('a chat without accounts stays open, and keeps its senders', limit, async t => {
