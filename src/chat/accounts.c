@@ -40,8 +40,16 @@ struct accounts {
     size_t rooms_count;
     struct shared *looks; /* look_counts.h: the public_looks of all entries */
     size_t count, size;
-    struct entry entries[]; /* sorted by id */
+    /* The indexes of the entries, sorted by id; owned. A new account moves only these, because
+     * moving the entries would slow down the replay of a large team's history. */
+    uint32_t *order;
+    struct entry entries[];
 };
+
+static inline const struct entry *entry_at(const struct accounts *accounts, size_t place)
+{
+    return &accounts->entries[accounts->order[place]];
+}
 
 /* ---- names that look alike ---- */
 
@@ -94,7 +102,8 @@ void accounts_unref(struct accounts *accounts)
 {
     if (accounts == NULL || atomic_fetch_sub(&accounts->references, 1) > 1) return;
     for (size_t i = 0; i < accounts->count; i++)
-        shared_unref(accounts->entries[i].account);
+        shared_unref(entry_at(accounts, i)->account);
+    mem_free(accounts->order);
     mem_free(accounts->rooms);
     shared_unref(accounts->looks);
     mem_free(accounts);
@@ -105,6 +114,7 @@ static struct accounts *accounts_new(size_t size)
     struct accounts *accounts = mem_new(sizeof *accounts + size * sizeof(struct entry));
     atomic_init(&accounts->references, 1);
     accounts->size = size;
+    accounts->order = mem_new_array(size + 1, sizeof *accounts->order);
     return accounts;
 }
 
@@ -122,7 +132,8 @@ static struct accounts *make_writable(struct accounts *accounts)
         copy->rooms = mem_copy(accounts->rooms, copy->rooms_count * sizeof *copy->rooms);
     }
     for (; copy->count < count; copy->count++) {
-        copy->entries[copy->count] = accounts->entries[copy->count];
+        copy->entries[copy->count] = *entry_at(accounts, copy->count);
+        copy->order[copy->count] = (uint32_t)copy->count;
         shared_ref(copy->entries[copy->count].account);
     }
     if (accounts != NULL) copy->index = accounts->index;
@@ -130,10 +141,25 @@ static struct accounts *make_writable(struct accounts *accounts)
     return copy;
 }
 
+/* Sets `place` to that of the first account whose id is not lower. Returns true if it is equal. */
+static bool find_place(const struct accounts *accounts, const struct sender_id *id, size_t *place)
+{
+    size_t low = 0, high = accounts->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (id_compare(id, &entry_at(accounts, middle)->id) > 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    *place = low;
+    return low < accounts->count && sender_id_equal(id, &entry_at(accounts, low)->id);
+}
+
 static const struct entry *find_entry(const struct accounts *accounts, const struct sender_id *id)
 {
-    if (accounts == NULL) return NULL;
-    return bsearch(id, accounts->entries, accounts->count, sizeof(struct entry), id_compare);
+    size_t place;
+    return accounts != NULL && find_place(accounts, id, &place) ? entry_at(accounts, place) : NULL;
 }
 
 /* Sets `place` to that of the first room whose id is not lower. Returns true if it is this one. */
@@ -229,17 +255,20 @@ void accounts_put(struct accounts **accounts, struct shared *bytes)
 {
     const struct account *account = account_of(bytes);
     struct accounts *table = *accounts = make_writable(*accounts);
-    size_t place =
-        sorted_place(&account->id, table->entries, table->count, sizeof(struct entry), id_compare);
-    struct entry *entry = &table->entries[place];
+    size_t place;
+    bool is_known = find_place(table, &account->id, &place);
+    uint32_t *index = &table->order[place];
+    if (!is_known) {
+        memmove(index + 1, index, (table->count - place) * sizeof *index);
+        *index = (uint32_t)table->count++;
+    }
+    struct entry *entry = &table->entries[*index];
     struct looks before = {0, 0};
     count_rooms(table, account, true);
-    if (find_entry(table, &account->id) != NULL) {
+    if (is_known) {
         before = public_looks(entry);
         count_rooms(table, account_of(entry->account), false);
         shared_unref(entry->account);
-    } else {
-        memmove(entry + 1, entry, (table->count++ - place) * sizeof *entry);
     }
     fill_entry(entry, bytes);
     struct looks after = public_looks(entry);
@@ -330,7 +359,7 @@ void accounts_use_index(struct accounts **accounts, struct name_index *index)
     struct accounts *table = *accounts = make_writable(*accounts);
     table->index = index;
     for (size_t i = 0; i < table->count; i++)
-        accounts_add_to_index(table, &table->entries[i].id);
+        accounts_add_to_index(table, &entry_at(table, i)->id);
 }
 
 struct candidates { /* the entries that may have one of these hashes; without an index, all */
@@ -354,7 +383,7 @@ static inline const struct entry *next_entry(const struct accounts *accounts,
                                              struct candidates *rest)
 {
     if (accounts != NULL && accounts->index != NULL) return next_in_index(accounts, rest);
-    return rest->place < accounts_count(accounts) ? &accounts->entries[rest->place++] : NULL;
+    return rest->place < accounts_count(accounts) ? entry_at(accounts, rest->place++) : NULL;
 }
 
 /* ---- reading the table ---- */
@@ -376,14 +405,14 @@ size_t accounts_count(const struct accounts *accounts)
 
 const struct account *accounts_at(const struct accounts *accounts, size_t place)
 {
-    return account_of(accounts->entries[place].account);
+    return account_of(entry_at(accounts, place)->account);
 }
 
 size_t accounts_count_bots(const struct accounts *accounts)
 {
     size_t count = 0;
     for (size_t i = 0; i < accounts_count(accounts); i++)
-        count += accounts->entries[i].is_active_bot;
+        count += entry_at(accounts, i)->is_active_bot;
     return count;
 }
 
@@ -418,8 +447,8 @@ bool accounts_changed(struct id_list *ids, const struct accounts *before,
     size_t place = 0, count = accounts_count(before);
     ids->count = 0;
     for (size_t i = 0; i < accounts_count(after); i++) {
-        const struct entry *entry = &after->entries[i];
-        const struct entry *old = place < count ? &before->entries[place] : NULL;
+        const struct entry *entry = entry_at(after, i);
+        const struct entry *old = place < count ? entry_at(before, place) : NULL;
         if (old != NULL && sender_id_equal(&old->id, &entry->id)) place++;
         if ((old == NULL || old->account != entry->account) && !id_list_put(ids, &entry->id))
             return false;
@@ -487,7 +516,7 @@ const struct account *accounts_find_bot(const struct accounts *accounts,
 {
     const struct account *found = NULL;
     for (size_t i = 0; i < accounts_count(accounts); i++) {
-        if (!accounts->entries[i].is_active_bot) continue;
+        if (!entry_at(accounts, i)->is_active_bot) continue;
         const struct credential *token = account_first(accounts_at(accounts, i), CREDENTIAL_TOKEN);
         if (token != NULL && crypto_equal(token->digest, digest, SHA256_SIZE))
             found = accounts_at(accounts, i);
@@ -551,7 +580,7 @@ static const struct account *find_only(const struct accounts *accounts,
 {
     const struct account *found = NULL;
     for (size_t i = 0; i < accounts_count(accounts); i++) {
-        if (accounts->entries[i].calls[call] != hash) continue;
+        if (entry_at(accounts, i)->calls[call] != hash) continue;
         if (!reader_sees_person(reader, accounts_at(accounts, i))) continue;
         if (found != NULL) return NULL;
         found = accounts_at(accounts, i);
@@ -569,7 +598,7 @@ size_t accounts_count_named(const struct accounts *accounts, uint64_t hash)
 {
     size_t count = 0;
     for (size_t i = 0; i < accounts_count(accounts); i++)
-        count += accounts->entries[i].calls[BY_NAME] == hash;
+        count += entry_at(accounts, i)->calls[BY_NAME] == hash;
     return count;
 }
 
@@ -639,7 +668,7 @@ bool accounts_has_other_named(const struct accounts *accounts, const struct acco
                               const struct account *person, uint64_t number)
 {
     for (size_t i = 0; i < accounts_count(accounts); i++) {
-        if (accounts->entries[i].stem != ends[1].folded) continue;
+        if (entry_at(accounts, i)->stem != ends[1].folded) continue;
         const struct account *other = accounts_at(accounts, i);
         assert(other != NULL);
         if (other->name_number < number && name_begins(other, &ends[count - 1]) &&

@@ -74,11 +74,9 @@ bool people_claim(struct import *import, struct person *person, struct slice log
                         (*table_at(&import->suffixes, slice_make(&id, sizeof id)))++ > 0))
         return false;
     if (known_take_account(person, bot)) return true;
+    id = (struct sender_id){{0}};
+    memcpy(id.bytes, &person->place, sizeof person->place);
     if (import->logins == NULL) import->logins = accounts_ref(import->past.chat.accounts);
-    /* The table is sorted by id, and appending to it is cheap. So these ids are high, and rise. */
-    memset(id.bytes, 0xff, sizeof id.bytes);
-    for (size_t i = 0; i < sizeof(uint32_t); i++)
-        id.bytes[sizeof id.bytes - 1 - i] = (uint8_t)(accounts_count(import->logins) >> 8 * i);
     if (!login_is_valid(login) ||
         accounts_judge_name(import->logins, &id, EVENT_LOGIN_SET, login) != CHAT_ACCEPTED)
         return false;

@@ -1,8 +1,6 @@
 /* The accounts, rooms and members of an import: before the first message, and after the last.
  *
  * The backup's accounts and members stay, unless Slack has taken their access away since. */
-#include <stdlib.h>
-
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/repair.h"
@@ -83,24 +81,15 @@ static void describe_account(struct import *import, const struct person *person)
         (void)writer_about(import, person, EVENT_NAME_SET, slice_from(person->names[1]));
 }
 
-static int compare_ids(const void *left, const void *right)
-{
-    return id_compare(&(*(struct person *const *)left)->id, &(*(struct person *const *)right)->id);
-}
-
 static void create_accounts(struct import *import)
 {
-    /* In the order of their ids, each account is appended to the chat's sorted table. */
-    struct person **sorted = mem_new_array(import->people_count + 1, sizeof(struct person *));
-    memcpy(sorted, import->people, import->people_count * sizeof(struct person *));
-    qsort(sorted, import->people_count, sizeof(struct person *), compare_ids);
     for (size_t i = 0; import->options->backup != NULL && i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (!person->is_known && person->role != ROLE_BOT) warn_of_namesake(import, person);
     }
     writer_enable_accounts(import);
     for (size_t i = 0; i < import->people_count; i++) {
-        struct person *person = sorted[i];
+        struct person *person = import->people[i];
         uint64_t purge = known_fact(import, FACT_PURGE, slice_make(&person->id, sizeof person->id));
         person->purged_ms = purge == 0 ? 0 : import->past.rows[purge].at_ms;
         bool is_bot = person->role == ROLE_BOT;
@@ -111,7 +100,6 @@ static void create_accounts(struct import *import)
             import->report.counts.imported[is_bot ? OF_BOTS : OF_PEOPLE]++;
         }
     }
-    mem_free(sorted);
     /* After all logins, because a name must not look like somebody else's login. */
     for (size_t i = 0; i < import->people_count && import->failure == 0; i++)
         describe_account(import, import->people[i]);
