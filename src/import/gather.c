@@ -397,7 +397,7 @@ static int read_day(struct gathering *gathering, const struct export_entry *day)
     gathering->folder = day->key;
     struct report_counts counts = import->report.counts;
     size_t items = import->spool.count, early = gathering->early.len;
-    /* A returning message takes its original's id. That must not happen on a day that is skipped. */
+    /* A returning message takes its original's id, so find damage before taking any message. */
     int rv = import->is_return ? export_records(day, ignore_record, NULL, &import->errmsg) : 0;
     if (rv == 0) rv = export_records(day, on_record, gathering, &import->errmsg);
     if (rv != ERR_FORMAT) return rv;

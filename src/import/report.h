@@ -36,7 +36,7 @@ enum subject {
     X(SKIP_KNOWN, OF_MESSAGES, "known", "in the backup already")                                   \
     X(SKIP_GONE, OF_MESSAGES, "gone", "this chat's retention time, or a purge, deletes them")      \
     X(SKIP_REMOVED, OF_MESSAGES, "removed", "removed in this chat since the export")               \
-    X(SKIP_UNKNOWN, OF_MESSAGES, "unknown", "this chat has never had them")                        \
+    X(SKIP_UNKNOWN, OF_MESSAGES, "unknown", "this chat has never had them there")                  \
     X(SKIP_NOTICE, OF_MESSAGES, "notice", "joins, renamings, pins and the like")                   \
     X(SKIP_EDIT_LOG, OF_MESSAGES, "edit_log", "Slack's log of edits and deletions")                \
     X(SKIP_DELETED, OF_MESSAGES, "deleted", "deleted in Slack")                                    \

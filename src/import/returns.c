@@ -91,6 +91,9 @@ struct fate returns_fate(struct import *import, struct room *room, const struct 
     if (fate.original == 0 || author == NULL || !past_get(import, fate.original, &event, &bytes) ||
         !sender_id_equal(&event.sender_id, &author->id))
         return (struct fate){.reason = SKIP_UNKNOWN};
+    /* One message in the wrong folder must not make a private room public. */
+    if (room_is_private(event.room) == (room->kind == ROOM_PUBLIC))
+        return (struct fate){.reason = SKIP_UNKNOWN};
     uint64_t deleted = known_fact(import, FACT_DELETED, event.room);
     if (deleted < fate.original) {
         room->is_known = true;

@@ -299,6 +299,14 @@ test("a whole export is refused, and so is a room whose name a guest's room has"
   await as('kari', 'DELETE /api/rooms/ideas/members/ousted');
 });
 
+test('a day in the folder of another room does not make private messages public', () => {
+  const { dir } = exportRooms(site, 'Tue.bak', keys.direct, 'unwanted');
+  const direct = path.join(dir, JSON.parse(fs.readFileSync(`${dir}/dms.json`, 'utf8'))[0].id);
+  fs.renameSync(path.join(direct, fs.readdirSync(direct)[0]), `${dir}/unwanted/2020-01-01.json`);
+  const { stdout } = site.run(['import', 'slack', dir, '--backup', 'Wed.bak', '--dry-run']);
+  assert.match(stdout, /^messages +2 +1 +1$/m);
+});
+
 test('nothing returns that was deleted, and nobody who has lost the room', async () => {
   const rooms = ['plans', 'alerts', 'brief', 'ideas', 'lobby', ...conversations()];
   const { dir } = exportRooms(site, 'Tue.bak', ...rooms);
@@ -386,7 +394,7 @@ alone('people keep their read positions when two rooms become one', limit, async
   }
 });
 
-/* Deletes a room with two messages in a chat without accounts. Resolves to the site and the export. */
+/* Exports and deletes a room with two messages, in a chat without accounts. */
 async function deleteOpenRoom(t) {
   const open = await Site.open(t);
   await open.node.start().ready();
