@@ -116,7 +116,7 @@ static int run_purge(const struct args *args)
 
 #define SHARED_HELP                                                                          \
     "The command says how many messages it would delete, and asks first. Deleted messages\n" \
-    "cannot be brought back. Earlier backups keep them.\n"                                   \
+    "are gone from the chat. Only earlier backups keep them.\n"                              \
     "Exit: 0 done, 1 refused, 2 bad option, 4 no node could be reached, 5 result unknown."
 
 const struct cli_command retention_command = {

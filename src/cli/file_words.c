@@ -7,7 +7,7 @@
 #include "cli/cli.h"
 #include "cli/table.h"
 
-static void add_size(struct buf *out, uint64_t bytes)
+void file_words_add_size(struct buf *out, uint64_t bytes)
 {
     if (bytes < 1024)
         buf_printf(out, "%" PRIu64 " byte%s", bytes, bytes == 1 ? "" : "s");
@@ -23,7 +23,7 @@ void file_words_add_all(struct buf *out, const struct json *message)
         buf_printf(out, "%s[file] ", has_text || i > 0 ? "\n    " : " ");
         text_add_plain(out, json_text(json_at(files, i), "name"));
         buf_add(out, slice_of(" ("));
-        add_size(out, cli_number(json_at(files, i), "size"));
+        file_words_add_size(out, cli_number(json_at(files, i), "size"));
         buf_add_char(out, ')');
     }
 }
@@ -43,5 +43,5 @@ void file_words_add_one(struct buf *out, const struct event *event, const struct
 void file_words_add_count(struct buf *out, uint64_t count, uint64_t bytes)
 {
     buf_printf(out, "%" PRIu64 " file%s, ", count, count == 1 ? "" : "s");
-    add_size(out, bytes);
+    file_words_add_size(out, bytes);
 }

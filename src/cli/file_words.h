@@ -11,3 +11,5 @@ void file_words_add_all(struct buf *out, const struct json *message);
 void file_words_add_one(struct buf *out, const struct event *event, const struct file_info *file);
 /* Appends "3 files, 12 kB". */
 void file_words_add_count(struct buf *out, uint64_t count, uint64_t bytes);
+/* "12 bytes" or "3.0 MB" */
+void file_words_add_size(struct buf *out, uint64_t bytes);

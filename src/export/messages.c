@@ -22,6 +22,7 @@ int leaving_take(void *owner, const struct event *event, struct shared *bytes)
         mem_room(leaving->rows, number, &leaving->rows_size, sizeof *rows);
     rows[0] = rows[number] = (struct leaving_row){.len = 0};
     if (!folder_goes_on(leaving)) return leaving->failure;
+    if (number == 1) hidden_names_set_key(&leaving->others, event);
     if (event->kind == EVENT_PURGE_BEGAN && slice_to_bytes(event->body, &purged, sizeof purged))
         *table_at(&leaving->purges, sender_key(&purged)) = number;
     if (event->room.len == 0 || (room_is_private(event->room) && !leaving->takes_private)) return 0;

@@ -1,5 +1,7 @@
 #include "import/hidden_names.h"
 
+#include <inttypes.h>
+
 #include "base/text.h"
 #include "chat/markup/people.h"
 
@@ -7,18 +9,18 @@ struct name_hash {
     uint8_t bytes[8];
 };
 
-static struct name_hash hash_of(struct slice name)
+static struct name_hash hash_of(const struct hidden_names *hidden, struct slice name)
 {
     uint8_t sum[SHA256_SIZE];
     struct name_hash hash;
-    crypto_sha256(sum, (struct slice[]){SLICE("livetea hidden name\n"), name}, 2);
+    crypto_sha256(sum, (struct slice[]){slice_make(hidden->key, sizeof hidden->key), name}, 2);
     memcpy(&hash, sum, sizeof hash);
     return hash;
 }
 
 static uint64_t *row_of(struct hidden_names *hidden, struct slice name)
 {
-    struct name_hash hash = hash_of(name);
+    struct name_hash hash = hash_of(hidden, name);
     return table_at(&hidden->by_hash, slice_make(&hash, sizeof hash));
 }
 
@@ -27,6 +29,14 @@ static void add_name(struct hidden_names *hidden, struct slice name)
     *row_of(hidden, name) = hidden->names.len + 1;
     buf_add(&hidden->names, name);
     buf_add_char(&hidden->names, '\0');
+}
+
+void hidden_names_set_key(struct hidden_names *hidden, const struct event *first)
+{
+    LOCAL_BUF(parts, 2 * sizeof first->id + 64);
+    buf_printf(&parts, "livetea hidden names %" PRId64 " ", first->at_ms);
+    buf_add_hex(&parts, &first->id, sizeof first->id);
+    crypto_sha256(hidden->key, (struct slice[]){buf_slice(&parts)}, 1);
 }
 
 void hidden_names_list(struct hidden_names *hidden, const struct chat *chat)
@@ -68,7 +78,8 @@ static struct slice room_in_link(struct slice address)
     struct slice page = slice_cut(&address, '#'), path = slice_cut(&page, '?');
     (void)slice_cut(&path, '/'); /* the scheme, or else the host */
     if (slice_take(&path, "/")) (void)slice_cut(&path, '/');
-    bool is_ours = slice_take(&path, "api/rooms/") || slice_take(&path, "api/hooks/");
+    bool is_ours = slice_take(&path, "api/rooms/") || slice_take(&path, "api/hooks/") ||
+                   slice_take(&path, "-/rooms/");
     struct slice name = slice_cut(&path, '/');
     is_ours |= path.len == 0 || (path.at[0] >= '0' && path.at[0] <= '9');
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
@@ -95,7 +106,7 @@ static void hide(const struct hiding *hiding, struct slice typed)
     assert(at + typed.len <= hiding->text.len);
     if (!text_unescape_url(&unescaped, typed, false) || !room_key_add(&name, buf_slice(&unescaped)))
         return;
-    struct name_hash hash = hash_of(buf_slice(&name));
+    struct name_hash hash = hash_of(hiding->hidden, buf_slice(&name));
     if (table_get(&hiding->hidden->by_hash, slice_make(&hash, sizeof hash)) == 0) return;
     memset(hiding->holder->at + (typed.at - hiding->holder->at), 'x', typed.len);
     json_open(hiding->places, NULL);

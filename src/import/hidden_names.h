@@ -5,6 +5,7 @@
  * `livetea_hidden` has each place and a hash, from which the same chat finds the name again. Pure.
  */
 #pragma once
+#include "base/crypto.h"
 #include "base/json.h"
 #include "chat/chat.h"
 #include "import/table.h"
@@ -12,8 +13,11 @@
 struct hidden_names {     /* begins as zeros */
     struct table by_hash; /* each value is an offset in `names` + 1; 0 = the name is not hidden */
     struct buf names;     /* each ends with a zero byte */
+    uint8_t key[SHA256_SIZE]; /* of the hashes, so that a reader cannot confirm a guess */
 };
 
+/* Call it first. The key comes from the chat's first event, which every backup has. */
+void hidden_names_set_key(struct hidden_names *hidden, const struct event *first);
 /* Lists the keys and aliases of all rooms, also of deleted ones. */
 void hidden_names_list(struct hidden_names *hidden, const struct chat *chat);
 void hidden_names_drop(struct hidden_names *hidden, struct slice name);

@@ -62,6 +62,9 @@ int returns_detect(struct import *import)
         return errmsg_fail(&import->errmsg, ERR_CONFIG,
                            "an export that brings rooms back must be the only one, and takes no "
                            "--people. To bring several rooms back, repeat --room in one export");
+    struct event first;
+    LOCAL_BUF(bytes, EVENT_BYTES_MAX);
+    if (past_get(import, 1, &first, &bytes)) hidden_names_set_key(&import->hidden, &first);
     hidden_names_list(&import->hidden, &import->past.chat);
     import->report.is_public_only = false;
     return 0;

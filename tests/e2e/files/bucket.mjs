@@ -39,7 +39,7 @@ else if (apart(import.meta.url))
     before(async () => {
       tea = await Machine.start('tea-1', '10.0.0.11', system);
       tea.copy(packageFile(), '/root/livetea.deb');
-      await tea.must(`apt install -y ./livetea.deb curl
+      await tea.must(`apt install -y ./livetea.deb curl restic
         echo 0123456789abcdef0123456789abcdef >first-id; mount --bind first-id /etc/machine-id
         printf '[files]\\nmin_free = 64MiB\\n' >/etc/livetea/livetea.conf
         systemctl start livetea || { journalctl -u livetea; false; }`);
@@ -65,6 +65,19 @@ else if (apart(import.meta.url))
       assert.equal(await tea.must(old.get), 'old');
       assert.equal(await tea.must(fresh.get), 'fresh');
       assert.equal(await tea.must((await send('later')).get), 'later');
+    });
+
+    step('restic can copy the folder', () =>
+      tea.must(`export RESTIC_REPOSITORY=/var/store RESTIC_PASSWORD=secret
+        restic init; restic backup /srv/livetea/files`),
+    );
+
+    step('a bucket that hangs loses its mount, so the new files are served', async () => {
+      await tea.must('kill -STOP $(pidof rclone)');
+      await eventually('! pidof rclone');
+      assert.equal(await tea.must(fresh.get), 'fresh');
+      await tea.must('systemctl start livetea-bucket');
+      await eventually(`livetea status; ${old.get} | grep -x old`);
     });
 
     step('each mount may end and come back under the running node', async () => {

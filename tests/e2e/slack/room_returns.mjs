@@ -142,7 +142,8 @@ test('an agency works for two customers', async () => {
   const question = await say('gus', acme, 'When do we *ship*?');
   await say('ola', acme, 'Friday', { thread: question });
   await say('kari', acme, 'yes', { reply_to: question });
-  const links = `${site.node.url}/bolt-bl%C3%A5b%C3%A6r/9000 and ${site.node.url}/${keys.bolt}`;
+  const paths = ['bolt-bl%C3%A5b%C3%A6r/9000', keys.bolt, '-/rooms/bolt-launch'];
+  const links = paths.map(where => `${site.node.url}/${where}`).join(' and ');
   const linking = await say('ola', acme, `as in #bolt-launch, @bolt-blåbær, ${links}, says @siri`);
   await say('deploy', acme, 'deployed');
   const edited = await say('ola', acme, 'a first try');
