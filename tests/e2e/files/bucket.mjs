@@ -39,7 +39,7 @@ else if (apart(import.meta.url))
     before(async () => {
       tea = await Machine.start('tea-1', '10.0.0.11', system);
       tea.copy(packageFile(), '/root/livetea.deb');
-      await tea.must(`apt install -y ./livetea.deb curl restic
+      await tea.must(`apt install -y ./livetea.deb curl restic fuse3
         echo 0123456789abcdef0123456789abcdef >first-id; mount --bind first-id /etc/machine-id
         printf '[files]\\nmin_free = 64MiB\\n' >/etc/livetea/livetea.conf
         systemctl start livetea || { journalctl -u livetea; false; }`);
