@@ -103,15 +103,16 @@ void mount_status(const struct files *files, struct mount_report *report)
     struct errmsg text;
     *report = files->mount.report;
     if (report->state != MOUNT_USABLE) return;
-    if (files->ownership.is_foreign)
+    if (files->ownership.is_foreign) {
         errmsg_set(&text,
                    "deletes no files, because their folder belongs to another node. If that node "
                    "is gone for good, remove %s/" FILE_OWNER,
                    files->disk.dir);
-    else if (files->collection.has_failed || files->collection.had_failed)
+    } else if (files->collection.has_failed || files->collection.had_failed) {
         errmsg_set(&text, "cannot delete removed files in %s: its log says why", files->disk.dir);
-    else
+    } else {
         return;
+    }
     report->state = MOUNT_KEEPS_ALL;
     text_copy(report->text, sizeof report->text, slice_from(text.text));
 }
