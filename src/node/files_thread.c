@@ -81,8 +81,9 @@ int files_thread_check_dir(const struct config *config, bool is_restored, struct
     if (dir[0] == '\0' || !file_store_is_used(inside) || !files_mount_answers(config) ||
         file_store_is_used(dir))
         return 0;
-    /* An existing folder may be a mount point, which mv cannot replace. */
-    bool exists = access(dir, F_OK) == 0;
+    /* An existing folder may be a mount point, which mv cannot replace. A node that goes on creates
+     * the folder, and a file in it. */
+    bool exists = !is_restored || access(dir, F_OK) == 0;
     errmsg_set(&advice,
                "files.dir is empty, but the data directory has uploads. With the node stopped, "
                "run: mv %s%s%s %s",

@@ -85,7 +85,8 @@ test('everything up to the last round comes back after a fire', limit, async t =
   await follow('Away from the machine');
   await follow('Back up every quarter of an hour');
   assert.deepEqual(filesBelow(`${server.backups}/files`), []);
-  assert.equal(new Set(filesBelow(filesDir).map(file => fs.statSync(file).ino)).size, count);
+  const uploads = filesBelow(filesDir).filter(file => !file.endsWith('/OWNER'));
+  assert.equal(new Set(uploads.map(file => fs.statSync(file).ino)).size, count);
 
   const before = await stored();
   for (let i = 0; i < 20; i++) await node.say('lobby', `message ${i}`);
