@@ -271,7 +271,7 @@ describe('missed messages', () => {
     await turn(a, true);
     await post(there, '@Kari, too early');
     await mentions(1);
-    // The page first waits for its other tabs (Notices.WAIT_MS), and only then checks the permission.
+    // The page waits for its other tabs (Notices.WAIT_MS) before it checks the permission.
     await a.page.evaluate(() => new Promise(done => { setTimeout(done, 600); }));
     await choose('Mentions and replies');
     await post(there, '@Karin is somebody else');
