@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "chat/items.h"
 #include "node/loop.h"
+#include "node/worker/history.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
@@ -631,11 +632,19 @@ uint32_t web_thread_rate_test(struct web_thread *thread, const struct sender_id 
     return rate_take(&thread->test_rate, person, uv_now(&thread->loop));
 }
 
+static void ask_push_test(void *owner)
+{
+    struct push_test_msg *msg = owner;
+    web_thread_ask(msg->trip.thread, msg->trip.thread->push, &msg->trip);
+}
+
+/* The push thread reads the subscription from the store, which may not have a new one yet. */
 void web_thread_push_test(struct web_thread *thread, const struct push_device *device,
                           round_trip_fn done, void *owner)
 {
     struct push_test_msg *msg = mem_new(sizeof *msg);
     msg->trip = (struct round_trip){.msg.kind = MSG_PUSH_TEST, .done = done, .owner = owner};
+    msg->trip.thread = thread;
     msg->device = *device;
-    web_thread_ask(thread, thread->push, &msg->trip);
+    history_await(thread, device->subscription, HISTORY_STORE_MAX_MS, ask_push_test, msg);
 }

@@ -213,7 +213,10 @@ describe('a page that has moved', () => {
     await page.evaluate(allowPushes);
     await press(tab, 'Turn on for this device');
     await press(tab, 'Send a test');
-    await page.getByText('has accepted the test').waitFor();
+    await until('the test is accepted', async () => {
+      assert.match(await page.innerText('#device-said'), /has accepted the test/);
+      return true;
+    });
     assert.equal((await device.next()).payload.notification.title, 'Test notification');
     device.answer(403);
     await press(tab, 'Send a test');
