@@ -1,4 +1,4 @@
-/* What the table of accounts counts in advance, against a scan of all accounts. */
+/* Compares the cached counts in the table of accounts with a scan of all accounts. */
 #include "account_fixture.h"
 #include "chat/all_accounts.h"
 #include "chat/look_counts.h"
