@@ -8,7 +8,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
 import { json } from '../../lib/http.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
-import { deadline } from '../../lib/wait.mjs';
+import { becomes, deadline } from '../../lib/wait.mjs';
 
 let cluster, browser, node;
 const limit = { timeout: deadline(60_000) };
@@ -124,7 +124,7 @@ test('Hebrew and Arabic start at the right in the log, in lists and in the box',
   await sara.say('ומה עוד?');
   const home = await browser.visit(node.url, '/');
   const preview = home.page.locator('.last').first();
-  assert.equal(await preview.innerText(), 'שרה!: ומה עוד?');
+  await becomes(() => preview.innerText(), 'שרה!: ומה עוד?'); // lists are up to a second late
   const right = where => preview.evaluate((element, selector) => (selector ? element.querySelector(selector) : element).getBoundingClientRect().right, where);
   assert.ok(Math.abs(await right() - await right('bdi')) < 1, 'the name is the first thing from the right');
   for (const tab of [kari, sara, home]) await tab.close();

@@ -122,7 +122,9 @@ for (const kind of isAll ? ['chromium', 'firefox'] : ['chromium']) {
 
 test('a page load on a phone finds the first of 300 unread with its join, and writing reads all', limit, async () => {
   const tab = await reader('flood', phone), numbers = await fill('flood', 300);
-  await until('the node has the read position', async () => /^\(99\+\)/.test(await tab.title));
+  // The page knows its own position at once, but a new page only after up to a second.
+  await until('the node has the read position', async () =>
+    (await (await tab.context.request.get(`${one.url}/flood`)).text()).includes('data-count="300"'));
   await tab.open(`${one.url}/flood`);
   await shows(tab, numbers[1]);
   assert.equal(tab.events('around').length, 0);
