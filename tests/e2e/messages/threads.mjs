@@ -364,7 +364,7 @@ describe('with accounts', () => {
     await kari.page.keyboard.type('@Kari Pa');
     await kari.page.getByRole('option', { name: /Kari Patel/ }).waitFor();
     await kari.page.keyboard.press('Enter');
-    assert.equal(await kari.text, '@patel ');
+    await becomes(() => kari.text, '@patel '); // Enter waits for the server's last answer
   });
 
   test('a mention in a thread of a private room waits, and goes with the membership', limit, async () => {
