@@ -50,11 +50,16 @@ static void move(struct live *live, uint64_t (*to)(uint64_t position, uint64_t s
     page_read(live, position);
 }
 
+static void mark(const struct live *live, const struct room_key *marker, uint64_t position)
+{
+    recent_remember(&live->reader->recent, marker, position);
+    page_mark(live, marker, position);
+}
+
 static void mark_thread(struct live *live, uint64_t thread, uint64_t position)
 {
     struct room_key marker = marker_of_thread(thread);
-    recent_remember(&live->reader->recent, &marker, position);
-    page_mark(live, &marker, position);
+    mark(live, &marker, position);
 }
 
 uint64_t reader_thread_position(const struct live *live, uint64_t thread)
@@ -100,7 +105,7 @@ void reader_mark_unread(struct live *live, uint64_t seq)
 void reader_mark_read(const struct live *live, const struct room_key *room, uint64_t seq)
 {
     uint64_t position = reader_position(live, room);
-    if (marker_seq(position) <= seq) page_mark(live, room, marker_at(position, seq + 1));
+    if (marker_seq(position) <= seq) mark(live, room, marker_at(position, seq + 1));
 }
 
 uint64_t reader_position(const struct live *live, const struct room_key *room)

@@ -212,13 +212,18 @@ test(
     ])
       await say(room, text);
     await hasTitle('(4) 2 for you · #lobby');
-    await go('/');
     const unread = () => page.locator('#unread .name bdi').allTextContents();
+    const unreadAtNextVisit = async () => {
+      await go('/lobby');
+      await go('/');
+      return unread();
+    };
     const places = () =>
       page
         .locator('#home li')
         .evaluateAll(rows => rows.map(one => `${one.id} ${one.offsetTop - rows[0].offsetTop}`));
-    assert.deepEqual(await unread(), ['Ola', 'not-joined', 'zoo', 'secret']);
+    // The order comes from the list of rooms, which is up to a second late.
+    await becomes(unreadAtNextVisit, ['Ola', 'not-joined', 'zoo', 'secret']);
     await sees(page.locator('#unread .badge').first());
     await tab.accessible();
     const first = await places();
@@ -231,9 +236,11 @@ test(
     assert.deepEqual(await places(), first);
     await call('ola', `DELETE /api/rooms/${secret}/members/kari`);
     await becomes(unread, ['Ola', 'not-joined', 'zoo']);
-    await go('/lobby');
-    await go('/');
-    assert.deepEqual(await unread(), ['Ola', 'project-45', 'zoo']);
+    assert.deepEqual(await unreadAtNextVisit(), ['Ola', 'project-45', 'zoo']);
+
+    // The node's table of read positions does not have this one yet.
+    await button('Mark as read: zoo').press('Enter');
+    assert.deepEqual(await unreadAtNextVisit(), ['Ola', 'project-45']);
   },
 );
 
