@@ -355,7 +355,8 @@ describe('the address of a message', () => {
     assert.ok(around[0] < 100 && around[1] > 100 && around[1] < 251 && last[1] === 300, JSON.stringify([around, last]));
     await tab.page.mouse.move(700, 400);
     await until('the messages up to the newest are loaded', async () => {
-      await tab.page.mouse.wheel(0, 700);
+      if (await tab.hasHoleBelow()) await tab.page.mouse.wheel(0, 700);
+      await tab.drawn();
       return JSON.stringify((await runs(tab)).map(run => run[1])) === '[300]';
     }, 30_000);
     await until('the messages up to the first are loaded', async () => {

@@ -126,8 +126,13 @@ test('each change shows at once, and an edit keeps the files', limit, async () =
 
 test('a second click takes a reaction back, while others react and write', limit, async () => {
   const line = await enter();
+  const from = kari.received.length;
+  const arrives = text =>
+    until(`${text} has arrived`, () => JSON.stringify(kari.received.slice(from)).includes(text));
   await hold(kari, ['say']);
   await act(line, 'React with 👍');
+  await arrives('👍 1'); // only a chip that the server has rendered keeps the focus
+  await kari.drawn();
   await kari.page.locator(`${line} .re`).press('Enter');
   await becomes(() => read(line), 'Tea | 👍 0?');
   assert.equal(await kari.page.getAttribute(`${line} .re`, 'title'), 'Not sent yet');
@@ -135,7 +140,7 @@ test('a second click takes a reaction back, while others react and write', limit
   await act(line, 'React with 😂');
   await must(node, `PUT ${pathOf(line)}/reactions/${encodeURI('👍')}`, null, { sender: 'Ola' });
   await becomes(() => read(line), 'Tea | 👍 1? | 😂 1?');
-  await until('both have arrived', () => JSON.stringify(kari.received).includes('👍 2'));
+  await arrives('👍 2');
   await node.post(room, 'After both');
   await kari.sees('After both');
 

@@ -433,7 +433,9 @@ describe('between rooms', () => {
       await until(`the page is in ${room}`, async () => await a.page.locator('#compose').getAttribute('placeholder') === `Message #${room}`);
       await a.sees('end');
       const b = await browser.visit(two.url, `/${room}`);
-      const look = tab => tab.page.locator('#messages').evaluate(list => [...list.children].slice(-50).map(item => [item.id, item.className, item.innerText]));
+      // If the page has kept older lines, the first one after the hole names its day.
+      const look = tab => tab.page.locator('#messages').evaluate(list => [...list.children].slice(-50).map((item, i) =>
+        [item.id, item.className, i === 0 && item.querySelector('.day.edge') ? item.innerText.replace(/^.*\n/, '') : item.innerText]));
       await b.sees('end'); // its node may be slightly behind
       const fresh = await look(b);
       assert.equal(fresh.length, 50);

@@ -91,7 +91,9 @@ describe('firefox', () => {
     const number = await post('Roses?');
     await tab.page.locator('.side a[href="/garden"]').waitFor();
     await find('gard', 'garden');
-    await tab.type('@silva\n:tada:');
+    await tab.type('@silva');
+    await tab.page.getByRole('option', { name: /silva/i }).waitFor();
+    await tab.type('\n:tada:');
     await until('both are completed', async () => await tab.text === '@tomas 🎉');
     await tab.box.fill('');
     await tab.page.evaluate('livetea.outbox.isSending = true'); // holds the reaction back

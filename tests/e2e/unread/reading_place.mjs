@@ -153,13 +153,13 @@ test('a mention further down stays unread until it is seen, also after the node 
   await tab.backSince(since);
   await hasReadInSight(tab, numbers);
   await isAt(tab, place);
-  assert.equal(await sign(tab, 'later', 'badge'), 1);
+  await becomes(() => sign(tab, 'later', 'badge'), 1);
   await until('the mention is in sight', async () => {
     await scroll(tab, 300);
     return (await inSight(tab)).some(line => line.number === numbers[60]);
   });
   await hasReadInSight(tab, numbers);
-  assert.equal(await sign(tab, 'later', 'badge'), 0);
+  await becomes(() => sign(tab, 'later', 'badge'), 0);
   assert.deepEqual((await tab.messages()).slice(3).map(({ id }) => Number(id.slice(2))), numbers.slice(1));
   await tab.close();
 });
@@ -265,7 +265,7 @@ test('messages that arrive while a link is pending get their place', limit, asyn
     };
   }, `/old/${old[400]}`);
   await until('the link is pending', async () => {
-    await scroll(tab, 300);
+    if (await tab.hasHoleBelow()) await scroll(tab, 300);
     return tab.page.evaluate(() => 'sendLink' in window);
   });
   await pause(2000); // longer than the page waits for a busy node
