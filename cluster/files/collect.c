@@ -102,6 +102,14 @@ static bool is_due(const struct files *files, uint64_t stored, uint64_t now_ms)
     return paused_ms >= (has_erased || may_delete_now ? PASS_PAUSE_MS : PASS_EVERY_MS);
 }
 
+/* A missing mount shows empty folders, so the pass must begin again. */
+static bool restarts_if_away(struct files *files)
+{
+    if (mount_is_there(files)) return false;
+    files->collection.bucket = 0;
+    return true;
+}
+
 void collect_tick(struct files *files, uint64_t now_ms)
 {
     struct collection *collection = &files->collection;
@@ -125,6 +133,7 @@ void collect_tick(struct files *files, uint64_t now_ms)
         pass.last_ms = meta.at_ms + set_backs_total_ms(event_reader_set_backs(files->reader));
     }
     event_reader_end(files->reader);
+    if (collection->bucket == FILE_BUCKETS || restarts_if_away(files)) return;
     for (bool is_enough = false; collection->bucket < FILE_BUCKETS && !is_enough;
          collection->bucket++) {
         pass.bytes = 0;
@@ -135,5 +144,6 @@ void collect_tick(struct files *files, uint64_t now_ms)
         /* Requests wait meanwhile, and each folder may take a round trip to a server. */
         is_enough = pass.count >= TICK_FILES || clock_ms() - now_ms > FILES_TICK_MS;
     }
+    if (restarts_if_away(files)) return;
     if (collection->bucket == FILE_BUCKETS) collection->had_failed = false;
 }

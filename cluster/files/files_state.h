@@ -116,6 +116,8 @@ void files_tell_all(struct files *files, enum rpc_type type);
 bool mount_tick(struct files *files, uint64_t now_ms);
 /* Returns false if the folder takes no files. */
 bool mount_measure(struct files *files, uint64_t *free_bytes);
+/* Looks at once, because an outage may fall between two ticks. It reads no file. */
+bool mount_is_there(struct files *files);
 /* Call it before taking a sent file for missing or damaged. Returns false if the mount may be the
  * cause. */
 bool mount_confirm(struct files *files);

@@ -62,6 +62,12 @@ bool mount_measure(struct files *files, uint64_t *free_bytes)
     return !mount_has_failed(&files->mount.report) && look(files, BY_NAME, free_bytes);
 }
 
+bool mount_is_there(struct files *files)
+{
+    if (mount_hides_files(&files->mount.report)) return false;
+    return files->options.mount_check == NULL || look(files, BY_NAME, &(uint64_t){0});
+}
+
 bool mount_confirm(struct files *files)
 {
     return !mount_hides_files(&files->mount.report) && look(files, BY_READING, &(uint64_t){0});

@@ -381,6 +381,28 @@ static void on_a_mount_a_file_counts_as_lost_only_after_minutes(void **state)
     remove_message(0, file);
 }
 
+static void a_removal_during_a_short_outage_of_the_mount_deletes_the_file(void **state)
+{
+    char path[FILE_PATH_SIZE], hidden[FILE_PATH_SIZE + sizeof ".hidden"];
+    struct known_file *file = send_to_all(SMALL);
+    struct files *files = at(0)->files;
+    file->is_acknowledged = false; /* or the checker would complain */
+    known_file_path(path, file, at(0));
+    snprintf(hidden, sizeof hidden, "%s.hidden", path);
+    uint64_t look_ms = files->mount.next_ms;
+    WAIT_FOR(files->mount.next_ms != look_ms); /* the outage falls between two looks */
+
+    files->options.mount_check = "/dev/zero/missing";
+    assert_int_equal(rename(path, hidden), 0);
+    remove_message(1, file);
+    simulation_run(&cluster, FILES_LOOK_MS / 2);
+    assert_int_equal(rename(hidden, path), 0);
+    files->options.mount_check = "/dev/zero";
+
+    simulation_run(&cluster, 3 * (uint64_t)FILES_LOOK_MS);
+    assert_int_not_equal(access(path, F_OK), 0);
+}
+
 static void the_audit_finds_damage_that_nobody_reads(void **state)
 {
     const struct known_file *damaged = send_to_all(LARGE), *missing = send_to_all(SMALL);
@@ -701,6 +723,7 @@ int main(void)
         TEST(two_nodes_mend_each_other),
         TEST(a_piece_that_is_damaged_everywhere_counts_as_lost),
         TEST(on_a_mount_a_file_counts_as_lost_only_after_minutes),
+        TEST(a_removal_during_a_short_outage_of_the_mount_deletes_the_file),
         TEST(the_audit_finds_damage_that_nobody_reads),
         TEST(a_new_member_serves_at_once_and_fills_up),
         TEST(a_node_that_has_just_started_waits_for_the_others),
