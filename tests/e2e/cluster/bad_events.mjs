@@ -90,6 +90,10 @@ const verify = (node, ...more) => run(['verify', '--data-dir', node.dataDir, ...
  */
 async function outgrowLog(node) {
   for (let i = 0; i < 140; i++) await node.post('more', `line ${i}`);
+  await until('the words have left the log', async () => {
+    await node.post('more', 'one more'); // a late snapshot puts the next one off
+    return (await node.status()).raft.log_first_index > 20;
+  });
 }
 
 test('a single server goes on without a message until a backup supplies it', limit, async t => {
