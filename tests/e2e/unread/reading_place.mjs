@@ -144,11 +144,13 @@ test('a page load on a phone finds the first of 300 unread with its join, and wr
 test('a mention further down stays unread until it is seen, also after the node has died', limit, async context => {
   context.after(() => (cluster.up.includes(one) ? undefined : one.start().ready()));
   const tab = (await reader('later')).expectsLoss();
-  // Without an account, a marker says since when mentions wait. Nodes send theirs once a second.
-  await until('all nodes have the markers', async () => {
-    const answers = await Promise.all(cluster.nodes.map(node => node.admin('GET', 'backup?markers=0')));
-    return answers.every(({ status, text }) => status === 200 && text === answers[0].text);
-  });
+  // Without an account, her first marker says since when mentions wait. It is sent a second late.
+  await tab.say('hello');
+  const id = Buffer.from((await one.events()).at(-1).sender_id, 'hex'), headers = { authorization: `Bearer ${cluster.token()}` };
+  for (const node of cluster.nodes) {
+    await until(`${node.name} has her markers`, async () =>
+      Buffer.from(await (await fetch(`${node.url}/api/cluster/backup?markers=0`, { headers })).arrayBuffer()).includes(id));
+  }
   const numbers = [...await fill('later', 59), (await one.post('later', 'tea, @Kari?')).number, ...(await fill('later', 30)).slice(1)];
   await enter(tab, 'later');
   await shows(tab, numbers[1]);
