@@ -90,6 +90,7 @@ function commandsOf(history, numberOf, isTimed, fail) {
     if (!command) commands.set(id, command = { id, c, seq, sub, t, floor, tries: 0, isAcked: false, isRefused: false, number: undefined });
     if (type === 'invoke') command.tries++;
     if (type === 'fail') command.isRefused = true;
+    if (record.isRejection) command.rejectedAt ??= t;
     if (type === 'info' && record.late && isTimed) fail('NO_RECOVERY', `node ${record.n} left ${id} without any answer`);
     if (type !== 'ok') continue;
     if (record.number !== undefined) {
@@ -270,16 +271,16 @@ function checkTimes(history, commands, limit, fail) {
   return { recoveries, silence };
 }
 
-/* During a fault with `limitMs`, every command must be accepted within that time. Uploads take as
- * long as their bytes need. */
+/* During a fault with `limitMs`, every command must be accepted or rejected within that time.
+ * Uploads take as long as their bytes need. */
 function checkLimits(history, commands, fail) {
   const faults = history.filter(({ op, limitMs }) => op === 'nemesis' && limitMs);
   faults.forEach(({ f, type, t: start, limitMs }, i) => {
     if (type !== 'start') return;
     const end = faults[i + 1]?.t ?? Infinity;
-    for (const { id, sub, t, ackedAt = Infinity, isRefused } of commands) {
+    for (const { id, sub, t, ackedAt, rejectedAt, isRefused } of commands) {
       if (t < start || t > end || isRefused || sub.startsWith('f')) continue;
-      const ms = ackedAt - t;
+      const ms = (ackedAt ?? rejectedAt ?? Infinity) - t;
       if (ms > limitMs) fail('NO_RECOVERY', `${f}: ${id} took ${Math.round(ms)} ms`);
     }
   });

@@ -188,6 +188,14 @@ test('a fault with a limit allows no slower command', () => {
   assert.deepEqual(withLimit(5000), []);
   assert.deepEqual(withLimit(1), ['NO_RECOVERY']);
 });
+test('a rejection after an unknown result is an answer for that limit', () => {
+  const withAnswer = answer => namesOf(r => {
+    r[11].limitMs = 5000; // and the fault has no end
+    Object.assign(r[21], answer);
+  });
+  assert.deepEqual(withAnswer({}), ['NO_RECOVERY']);
+  assert.deepEqual(withAnswer({ isRejection: true }), []);
+});
 test('on a busy machine late answers are allowed, but not missing ones', () => {
   const change = isNever => {
     const { records } = good();

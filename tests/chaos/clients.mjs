@@ -205,7 +205,8 @@ export class Client extends Watcher {
       this.history.add({ ...record, type: 'invoke' });
       const answer = await this.attempt(id, command, deed, ANSWER_MS / (slow ? 4 : 1));
       // It was rejected, but an earlier attempt may still succeed, so the result is unknown.
-      if (answer.type === 'fail' && wasUnknown) answer.type = 'info';
+      if (answer.type === 'fail' && wasUnknown)
+        Object.assign(answer, { type: 'info', isRejection: true });
       this.history.add({ ...record, ...answer });
       if (answer.type === 'ok') {
         this.failures = 0;
