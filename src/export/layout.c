@@ -405,8 +405,10 @@ static void write_message(struct leaving *leaving, FILE *file, const struct room
     add_list(writer->out, "livetea_links", &whole->links);
     if (!changes.is_removed || leaving->has_choice) /* by this id, a merge finds the original */
         json_add_hex(writer->out, "livetea_id", &message->id, sizeof message->id);
-    if (!changes.is_removed) add_original(leaving, message, wording);
-    if (!changes.is_removed) add_quote(leaving, card, message->about);
+    if (!changes.is_removed) {
+        add_original(leaving, message, wording);
+        add_quote(leaving, card, message->about);
+    }
     if (changes.is_pinned) {
         json_open_array(writer->out, "pinned_to");
         slack_write_room_id(writer, NULL, card);

@@ -74,8 +74,9 @@ static int read_lists(struct import *import, const char *const *paths)
     if (rv == 0 && options->backup != NULL) rv = take_turns(import, returns_detect);
     /* An open cluster has no catalog of rooms. */
     if (rv == 0 && options->backup != NULL) writer_enable_accounts(import);
-    if (rv == 0) accounts_use_index(&import->past.chat.accounts, &import->past.names);
-    if (rv == 0) rv = take_turns(import, people_read);
+    if (rv != 0) return rv;
+    accounts_use_index(&import->past.chat.accounts, &import->past.names);
+    rv = take_turns(import, people_read);
     if (rv == 0 && options->people != NULL) rv = people_file_read(import, options->people);
     if (rv != 0) return rv;
     people_name_all(import, true);

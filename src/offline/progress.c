@@ -16,7 +16,7 @@ void progress_begin(struct progress *progress, const struct cli *cli, const char
 
 const char *progress_grouped(char out[GROUPED_SIZE], uint64_t value)
 {
-    char *at = out + GROUPED_SIZE - 1;
+    char *at = &out[GROUPED_SIZE - 1];
     *at = '\0';
     for (size_t digits = 0; digits == 0 || value > 0; digits++, value /= 10) {
         if (digits > 0 && digits % 3 == 0) *--at = ',';

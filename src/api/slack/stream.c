@@ -129,8 +129,10 @@ static enum chat_rejection read_part(struct stream *stream, uint64_t number, str
     if (!sender_id_equal(&head.sender_id, &post->bot.id)) return CHAT_NOT_YOURS;
     if (!is_streamed(&head)) return CHAT_NOT_STREAMING;
     bool is_first = number == post->replaced;
-    if (is_first) stream->first_id = head.id;
-    if (is_first) stream->is_finished = !is_unfinished(&head, &changes);
+    if (is_first) {
+        stream->first_id = head.id;
+        stream->is_finished = !is_unfinished(&head, &changes);
+    }
     stream->last =
         (struct part_state){number, text_code_points(changes.text), changes.pieces_count};
     stream->bytes += changes.text.len;
