@@ -13,7 +13,13 @@
 #define CADDY_UNIT_FOLDER "/etc/systemd/system/caddy.service.d"
 #define ADMIN_SCRIPT      "/run/livetea-caddy-admin"
 
-enum { POLL_MS = 100, WATCH_MS = 10 * 1000, FOLLOW_MS = 2000, FOLLOW_AFTER_ERROR_MS = 10 * 1000 };
+enum {
+    POLL_MS = 100,
+    LINKS_MS = 3000,
+    WATCH_MS = 10 * 1000,
+    FOLLOW_MS = 2000,
+    FOLLOW_AFTER_ERROR_MS = 10 * 1000
+};
 
 /* ---- the node ---- */
 
@@ -89,6 +95,21 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
                       "this node has no vote yet. All members must reach it at %s: open that port "
                       "for them in the firewall, and run this command again. The node says: %s",
                       setup->config.cluster.advertise, summary->text);
+}
+
+/* A node is ready once it has a link to the leader. Another member may dial it a second later, and
+ * counts as down until then. So this waits briefly, and updates `summary`. */
+static void await_links(struct setup *setup, struct errmsg *summary)
+{
+    for (uint64_t until_ms = clock_ms() + LINKS_MS; clock_ms() < until_ms; admin_rest(POLL_MS)) {
+        LOCAL_RESPONSE(response);
+        const struct json *cluster =
+            json_get(diagnosis_fetch_status(&setup->admin.client, &response, summary), "cluster");
+        if (cluster == NULL) continue;
+        struct slice sentence = json_text(cluster, "sentence");
+        errmsg_set(summary, "%.*s", (int)sentence.len, sentence.at);
+        if (cli_number(cluster, "voters_up") == cli_number(cluster, "voters")) return;
+    }
 }
 
 static bool is_accounts_off(const struct client_response *response)
@@ -222,6 +243,7 @@ bool services_start(struct setup *setup, bool is_join)
                "uploaded files twice, for the history eight times, and for files.min_free.",
                setup->config.backup.dir);
     if (!has_caddy) {
+        await_links(setup, &summary);
         setup_note(setup,
                    "%s\nThis chat was not set up with Caddy, so the node listens only on %s. Set "
                    "http.listen and add a proxy as on the other machines.",
@@ -236,6 +258,7 @@ bool services_start(struct setup *setup, bool is_join)
     if (!is_real) return true;
     await_watch(setup);
     if (!await_node(setup, is_join, &summary)) return false;
+    await_links(setup, &summary);
     bool is_open = check_public_address(setup);
     if (is_open) setup_note(setup, "%s is up. %s", setup->config.http.public_url, summary.text);
     if (setup->has_unclaimed) {
