@@ -355,6 +355,7 @@ describe('after the attacks', () => {
       while (!stopped) {
         const caller = await call(node);
         held.add(caller);
+        if (stopped) await caller.cut(); // it connected after the others were cut
         await caller.closed;
         held.delete(caller);
       }
