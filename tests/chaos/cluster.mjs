@@ -17,6 +17,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { Cluster, Node, endsByDamage, freePorts, program, top, uncheckedCopies } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
+import { turnOffLinkLocalAddresses } from '../lib/machines.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
 import { slow, until } from '../lib/wait.mjs';
 
@@ -220,6 +221,7 @@ export class ChaosCluster extends Cluster {
     run('mount', '-t', 'tmpfs', 'netns', fs.existsSync('/run/netns') ? '/run/netns' : '/run');
     fs.mkdirSync('/run/netns', { recursive: true });
     run('ip', 'link', 'set', 'lo', 'up');
+    turnOffLinkLocalAddresses();
     for (const bridge of ['pages', 'peers']) {
       run('ip', 'link', 'add', bridge, 'address', '02:00:00:00:00:01', 'type', 'bridge');
       run('ip', 'link', 'set', bridge, 'up');
