@@ -113,7 +113,7 @@ bool node_runs(const struct node *node, uint64_t id)
     if (other == NULL) return false;
     if (neighbour_is_up(other)) return true;
     /* If it has just ended, the other nodes have not noticed yet, either. */
-    if (node->problems.looked_ms - other->heard_ms < SILENT_MS) return false;
+    if (node->problems.looked_ms < other->heard_ms + SILENT_MS) return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
         const struct neighbour *third = &node->heartbeats.neighbours[i];
         if (neighbour_is_up(third) && heartbeat_hears(&third->last, id)) return true;

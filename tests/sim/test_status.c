@@ -108,6 +108,22 @@ static void a_node_out_of_reach_shows_no_old_figures(void **state)
     WAIT_FOR(nodes_status(watcher).members[other].known);
 }
 
+/* The third node still reports that it hears the killed one. Each round has another distance
+ * between the last heartbeat and the watcher's periodic check. */
+static void a_node_that_has_just_ended_does_not_count_as_running(void **state)
+{
+    unsigned leader = place_of_leader(), other = (leader + 1) % 3;
+    for (unsigned round = 0; round < 10; round++) {
+        simulation_run(&cluster, 2000 + 25 * round);
+        computer_kill(&cluster.computers[other], false);
+        for (unsigned ms = 0; ms < 500; ms += 5) {
+            simulation_run(&cluster, 5);
+            assert_false(nodes_status(leader).members[other].is_silent);
+        }
+        computer_start(&cluster.computers[other]);
+    }
+}
+
 static void a_dead_leader_is_not_out_of_reach(void **state)
 {
     unsigned old = place_of_leader();
@@ -173,6 +189,7 @@ int main(void)
         THREE(all_nodes_report_the_same_failover),
         cmocka_unit_test_teardown(a_node_names_the_leader_that_it_cannot_reach, nodes_end),
         THREE(a_node_out_of_reach_shows_no_old_figures),
+        THREE(a_node_that_has_just_ended_does_not_count_as_running),
         THREE(a_dead_leader_is_not_out_of_reach),
         THREE(only_a_node_that_lacks_older_events_is_behind),
         cmocka_unit_test_teardown(a_restarted_node_knows_the_url_of_a_dead_member, nodes_end),
