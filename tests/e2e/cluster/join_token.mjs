@@ -171,13 +171,22 @@ test('a mistake on the new node does not use the token up', limit, async () => {
   await until('it votes', async () => (await first.member('tea-5'))?.role === 'voter', 30_000);
 });
 
+/* A member's name stays taken until the token's issuer has the event "away", up to a second after
+ * its end. No person is that quick. */
+async function stopUntilMissed(node, issuer) {
+  const isAway = one => one.node === node.name && one.event === 'away';
+  const alarms = async () => JSON.stringify((await issuer.status()).events.filter(isAway));
+  const earlier = await alarms();
+  await node.stop();
+  await until(`${issuer.name} misses ${node.name}`, async () => (await alarms()) !== earlier);
+}
+
 /* Deletes a file of a stopped member's directory, and starts the member with a new token. */
 async function loseAndInvite(node, file) {
   const id = () => fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8').match(/^id .*/m)[0];
   const before = id(), other = cluster.up.find(one => one !== node);
-  await node.stop();
+  await stopUntilMissed(node, other);
   fs.rmSync(path.join(node.dataDir, file), { recursive: true });
-  await until('it is away', async () => (await other.member(node.name)).state === 'away');
   const token = await invite(other);
   await assertRefused(token, /is a member already/, { more: ['--node-name', node.name] });
   await node.start(['--cluster-join-token', token]).ready();
@@ -197,10 +206,11 @@ test('a token brings back a member that has lost only the secret', limit, async 
 });
 
 test('serve reports why a token cannot restore a damaged secret', limit, async () => {
-  const node = cluster.nodes[1], token = await invite(cluster.up.find(one => one !== node));
+  const node = cluster.nodes[1], issuer = cluster.up.find(one => one !== node);
+  const token = await invite(issuer);
   const serve = given => run(['serve', ...node.options(['--cluster-join-token', given])]);
   const members = path.join(node.dataDir, 'MEMBERS');
-  await node.stop();
+  await stopUntilMissed(node, issuer);
   fs.truncateSync(path.join(node.dataDir, 'secret'), 10);
   const [port] = await freePorts(1), astray = forge(token, parts => { parts.address = `127.0.0.1:${port}`; });
   assert.match((await serve(astray)).err, new RegExp(`127.0.0.1:${port}`));
