@@ -17,7 +17,6 @@ import os from 'node:os';
 import path from 'node:path';
 import { Cluster, Node, endsByDamage, freePorts, program, top, uncheckedCopies } from '../lib/cluster.mjs';
 import { json } from '../lib/http.mjs';
-import { turnOffLinkLocalAddresses } from '../lib/machines.mjs';
 import { SmallDisk } from '../lib/small_disk.mjs';
 import { slow, until } from '../lib/wait.mjs';
 
@@ -221,7 +220,10 @@ export class ChaosCluster extends Cluster {
     run('mount', '-t', 'tmpfs', 'netns', fs.existsSync('/run/netns') ? '/run/netns' : '/run');
     fs.mkdirSync('/run/netns', { recursive: true });
     run('ip', 'link', 'set', 'lo', 'up');
-    turnOffLinkLocalAddresses();
+    // A new link would get an IPv6 address about a second later. Chromium then fails the requests
+    // under way with ERR_NETWORK_CHANGED.
+    const addressMode = '/proc/sys/net/ipv6/conf/default/addr_gen_mode';
+    if (fs.existsSync(addressMode)) fs.writeFileSync(addressMode, '1');
     for (const bridge of ['pages', 'peers']) {
       run('ip', 'link', 'add', bridge, 'address', '02:00:00:00:00:01', 'type', 'bridge');
       run('ip', 'link', 'set', bridge, 'up');

@@ -34,13 +34,6 @@ export function problem() {
   return status === 0 ? null : `no namespaces or no overlay mounts: ${stderr.trim()}`;
 }
 
-/* For the test's own network namespace. A new link would get an IPv6 address about a second later.
- * Chromium then fails the requests under way with ERR_NETWORK_CHANGED. */
-export function turnOffLinkLocalAddresses() {
-  const mode = '/proc/sys/net/ipv6/conf/default/addr_gen_mode';
-  if (fs.existsSync(mode)) fs.writeFileSync(mode, '1');
-}
-
 /* Starts the test file again in its own namespaces, and exits with its exit code. Returns true in
  * there. */
 export function apart(url) {
@@ -50,7 +43,6 @@ export function apart(url) {
     fs.writeFileSync(`${lab}/resolv.conf`, 'nameserver 10.0.0.1\n');
     call('mount', '--bind', `${lab}/resolv.conf`, '/etc/resolv.conf');
     call('ip', 'link', 'set', 'lo', 'up');
-    turnOffLinkLocalAddresses();
     // By default a bridge takes the lowest MAC address of its ports. A new machine could then
     // change it, and cut the others off until their ARP entries expire.
     call('ip', 'link', 'add', 'switch', 'address', '02:00:00:00:00:01', 'type', 'bridge');
