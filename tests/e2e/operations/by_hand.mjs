@@ -102,6 +102,7 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     // The service worker needs a trusted certificate.
     kari.expected.push(/SSL certificate error occurred when fetching the script/);
     kari.expected.push(/ERR_ADDRESS_UNREACHABLE|ERR_NETWORK_CHANGED/); // machines come and go
+    kari.expected.push(/ERR_CONNECTION_REFUSED/); // and so do their proxies
     await kari.open('https://tea.example/');
     await kari.giveName('Kari');
     await kari.open('https://tea.example/lobby');

@@ -112,6 +112,7 @@ else if (apart(import.meta.url)) describe('the guide', () => {
     const since = Date.now(), said = await guide.follow('One server');
     kari = (await browser.tab()).expectsLoss();
     kari.expected.push(/status of 50[23]/); // while its machine has no node
+    kari.expected.push(/ERR_ADDRESS_UNREACHABLE/); // machines are switched off
     await kari.page.goto(/^https:\S+\/-\/join\/\S+/m.exec(said)[0]);
     for (const [id, value] of Object.entries({ name: 'Kari', login: 'kari', password })) await kari.page.fill(`#${id}`, value);
     await Promise.all([kari.page.waitForEvent('load'), kari.page.getByRole('button', { name: 'Join', exact: true }).click()]);
