@@ -103,8 +103,9 @@ static void await_links(struct setup *setup, struct errmsg *summary)
 {
     for (uint64_t until_ms = clock_ms() + LINKS_MS; clock_ms() < until_ms; admin_rest(POLL_MS)) {
         LOCAL_RESPONSE(response);
+        struct errmsg why; /* the last summary stays if the node does not respond */
         const struct json *cluster =
-            json_get(diagnosis_fetch_status(&setup->admin.client, &response, summary), "cluster");
+            json_get(diagnosis_fetch_status(&setup->admin.client, &response, &why), "cluster");
         if (cluster == NULL) continue;
         struct slice sentence = json_text(cluster, "sentence");
         errmsg_set(summary, "%.*s", (int)sentence.len, sentence.at);
