@@ -13,9 +13,11 @@ static bool note_message(void *owner, const struct event *event, struct slice by
     return false;
 }
 
-/* Reads the store, because the card's count may be a second old. Returns true if that fails. */
+/* The card's count may be a second old, and the store lags behind a stalled disk, so either one is
+ * enough. Returns true if the store cannot be read. */
 static bool has_messages(const struct task *task, const struct room_card *card)
 {
+    if (card->messages > card->state.gone_seq) return true;
     const struct task_tables *tables = &task->tables;
     struct room_access *room =
         room_access_new(tables->accounts, tables->catalog, &task->actor, card->key);

@@ -49,6 +49,7 @@ const struct action action_follow = {
     .target = "thread",
     .manages_rooms = true,
     .is_projected = true,
+    .reads_messages = true,
     .plan = plan_follow};
 const struct action action_show_following = {.access = ACTION_PERSON,
                                              .target = "thread",

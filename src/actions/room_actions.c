@@ -594,6 +594,7 @@ const struct action action_add_members = {
     .fields = FIELDS({"people", .is_form_only = true}, {AGREED_FIELD}),
     .target = "members",
     .manages_rooms = true,
+    .reads_messages = true,
     .plan = plan_add_members};
 const struct action action_remove_member = {
     .access = ACTION_PERSON, .target = "login", .manages_rooms = true, .plan = plan_remove_member};

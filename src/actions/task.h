@@ -52,6 +52,7 @@ struct action {
     bool needs_accounts;    /* it is rejected in an open cluster */
     bool manages_rooms;     /* the API checks that, and its room, before anything else */
     bool is_projected;      /* it ends only after the projections have its events */
+    bool reads_messages;    /* `plan` reads from the store what a live page may show already */
     bool has_password;      /* the field "password" or "new_password" */
     bool may_omit_password; /* `plan` then must not check it */
     void (*plan)(struct task *task);

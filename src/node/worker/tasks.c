@@ -15,6 +15,7 @@
 #include "node/mail_thread.h"
 #include "node/security_log.h"
 #include "node/sign_in_services.h"
+#include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/task_mail.h"
 
@@ -578,10 +579,13 @@ void tasks_start(struct web_thread *thread, struct task *task, const struct task
         task->outcome.status == 0 && task_check(task) && (!is_attempt(task) || admit_password(run));
     if (!is_admitted)
         background_later(thread->background, 0, finish, run);
-    else if (client->caller == NULL)
-        background_later(thread->background, 0, plan_without_barrier, run);
-    else
+    else if (client->caller != NULL)
         web_thread_barrier(thread, on_barrier, run);
+    else if (task->action->reads_messages)
+        history_await(thread, web_thread_known(thread), HISTORY_STORE_MAX_MS, plan_without_barrier,
+                      run);
+    else
+        background_later(thread->background, 0, plan_without_barrier, run);
 }
 
 void tasks_run(struct web_thread *thread, const struct principal *principal,

@@ -24,9 +24,9 @@ before(async () => {
 }, limit);
 after(() => cluster?.down(), limit);
 
-const write = async room => {
+const write = async (room, token = kari) => {
   const text = `cup${++count}x`;
-  return { ...await must(node, `POST /api/rooms/${room}/messages`, kari, { text }), text };
+  return { ...await must(node, `POST /api/rooms/${room}/messages`, token, { text }), text };
 };
 const slack = async (method, fields) => JSON.parse((await postForm(`${node.url}/api/${method}`, { token: bot, ...fields })).text);
 const chatAt = number => until('the projections have the message', async () => {
@@ -35,8 +35,8 @@ const chatAt = number => until('the projections have the message', async () => {
 });
 
 /* Resolves to a message that the projections have, and the store has not. */
-const heldBack = (room = 'quiet') => until('a message is held back', async () => {
-  const message = await write(room);
+const heldBack = (room = 'quiet', token = kari) => until('a message is held back', async () => {
+  const message = await write(room, token);
   return (await chatAt(message.number)).durable < message.number && message;
 }, 30_000);
 
@@ -78,12 +78,17 @@ time.sleep(float(sys.argv[2]))
 lmdb.mdb_txn_abort(txn)
 `;
 
-async function searchWhileStalled(text, seconds) {
+async function whileStalled(seconds, work) {
   const writer = spawn('python3', ['-c', stallStore, path.join(node.dataDir, 'history'), `${seconds}`], { stdio: ['ignore', 'pipe', 'inherit'] });
   const exit = once(writer, 'exit');
   await Promise.race([once(writer.stdout, 'data'), exit]);
-  const { results } = await must(node, `GET /api/search?q=${text}`, kari);
+  const result = await work();
   assert.deepEqual(await exit, [0, null]);
+  return result;
+}
+
+async function searchWhileStalled(text, seconds) {
+  const { results } = await whileStalled(seconds, () => must(node, `GET /api/search?q=${text}`, kari));
   return results.map(one => one.number);
 }
 
@@ -125,6 +130,32 @@ test('so does its thread, in a room that no page has shown', limit, async () => 
   }, 60_000);
   assert.match((await guest.open(`/unseen/thread/${number}`)).html, new RegExp(text));
 });
+
+test('a page follows its thread', limit, async t => {
+  const view = await guest.view();
+  t.after(() => view.close());
+  const { number } = await heldBack('lobby', bot);
+  await view.submit('follow', { thread: `${number}`, following: 'true' });
+  assert.equal((await must(node, `GET /api/rooms/lobby/threads/${number}/following`, kari)).following, true);
+});
+
+/* Writes a room's first message on a page, and accepts the offer to add the guest whom it mentions. */
+async function asksAboutFirstMessage(t, login, around) {
+  await addPerson(cluster, login, { role: 'guest' });
+  await must(node, 'POST /api/rooms', kari, { name: `with-${login}` });
+  const view = await guest.view(`/with-${login}`);
+  t.after(() => view.close());
+  await chatAt(await node.committedNumber());
+  await around(async () => {
+    await view.sendForm(`Our prices, @${login}`);
+    await view.push('add_outsiders', {});
+  });
+  assert.match(view.html, /Guests can read all earlier messages/);
+}
+
+test('a page asks before a guest gets it', limit, t => asksAboutFirstMessage(t, 'gus', work => work()));
+
+test('it also asks while the disk stalls', limit, t => asksAboutFirstMessage(t, 'gro', work => whileStalled(3, work)));
 
 test('a page begins no thread at a message that was removed a moment ago', limit, async t => {
   const view = await guest.view(), { socket } = view;
