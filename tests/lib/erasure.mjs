@@ -15,7 +15,8 @@ export function filesWith(node, ...texts) {
       const bytes = fs.readFileSync(file);
       if (texts.some(text => bytes.includes(text))) found.push(path.relative(node.dir, file));
     } catch (error) {
-      if (error.code !== 'ENOENT') throw error; // raft has just deleted it
+      if (error.code !== 'ENOENT') throw error;
+      return filesWith(node, ...texts); // raft has just deleted it, or renamed it
     }
   }
   return found;

@@ -88,6 +88,7 @@ test('a card has status and local time, and leads to the conversation', limit, a
   await until('it has expired', async () => !('status' in await call('Mei', 'GET /api/me')));
   await open();
   await until('the card has the focus', () => kari.hasFocus('#card'));
+  await kari.drawn(); // the LiveView client sets the focus again two frames later
   assert.equal(await card.locator('.status').count(), 0);
   for (const key of ['Tab', 'Tab', 'Enter']) await kari.page.keyboard.press(key);
   const { room } = await call('Kari', 'POST /api/direct', { with: ['mei'] });
