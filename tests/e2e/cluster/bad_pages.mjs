@@ -262,6 +262,13 @@ describe('P12: a single server', () => {
     await ends(offline('verify', '--backup', `${daily}.old`));
   });
 
+  test('logs why it stops to repair', limit, async () => {
+    await damage(pageOf('streams leaf'));
+    const logged = node.log().length;
+    assert.ok(await supervise(isRepaired));
+    assert.match(node.log().slice(logged), /stopping to repair.*the history in .* is damaged/);
+  });
+
   test('leaves the repair to a command with cluster.heal = false', limit, async () => {
     await damage(pageOf('rooms leaf'));
     assert.equal(await node.start(['--cluster-heal', 'false']).end(), 3);
