@@ -195,8 +195,14 @@ class Trial {
       await (await cluster.leader()).kill();
       await this.say();
     });
-    await this.hasEverything();
-    return (await this.outcome(id)) + (this.restarts > 0 ? ', restarts' : '');
+    // The node may come upon the damage only now, and stop to repair it.
+    let outcome;
+    await this.supervise('it still has everything', async () => {
+      await this.hasEverything();
+      outcome = await this.outcome(id);
+      return true;
+    });
+    return outcome + (this.restarts > 0 ? ', restarts' : '');
   }
 
   async outcome(formerId) {
