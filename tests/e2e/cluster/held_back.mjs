@@ -139,7 +139,7 @@ test('a page follows its thread', limit, async t => {
   assert.equal((await must(node, `GET /api/rooms/lobby/threads/${number}/following`, kari)).following, true);
 });
 
-/* Writes a room's first message on a page, and accepts the offer to add the guest whom it mentions. */
+/* Writes a room's first message, and accepts the offer to add the guest whom it mentions. */
 async function asksAboutFirstMessage(t, login, around) {
   await addPerson(cluster, login, { role: 'guest' });
   await must(node, 'POST /api/rooms', kari, { name: `with-${login}` });
