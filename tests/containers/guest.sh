@@ -56,6 +56,8 @@ run_queue() {
             set -eE
             shopt -s inherit_errexit
             trap 'echo "FAILED in ${FUNCNAME[*]}: $BASH_COMMAND" >&2' ERR
+            # A job that outlives a failed story would disturb the next one, and keep the guest up.
+            trap 'jobs -pr | xargs -r kill 2>/dev/null || true' EXIT
             "$next"
         ) # as a condition, it would ignore `set -e`
         code=$?
