@@ -35,8 +35,9 @@ export async function ring({ number, reminder, isReplay }) {
   const claim = claimFor(id, nowMs);
   if (audio && claim === mine) playTone(audio);
   // The push with this tag (src/node/push/payload.c) must not make a second sound.
+  // Not through `controller`: a page has none if it was loading when the worker was installed.
   const sounded = `livetea ${number}${reminder ? ` reminder-${reminder}` : ""}`;
-  if (claim) navigator.serviceWorker?.controller?.postMessage({ sounded });
+  if (claim) navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage({ sounded }));
   return !!claim;
 }
 

@@ -491,9 +491,7 @@ async function offline(tour, tabs, { node }) {
   const room = `${node.url}/launch`;
   for (const tab of tabs) {
     await tab.open(room);
-    await until('the worker runs', () =>
-      tab.page.evaluate(() => !!navigator.serviceWorker.controller),
-    );
+    await tab.hasWorker();
     tab.expected.push(/Failed to load resource/);
   }
   await node.kill();

@@ -484,7 +484,7 @@ describe('in a browser, with oidc-provider and two nodes', { skip: needsClock },
 
   test('an open page renews its session by itself, through the service worker, and keeps its draft', async () => {
     tab.expectsLoss();
-    await until('the worker serves the page', () => tab.page.evaluate(() => !!navigator.serviceWorker.controller));
+    await tab.hasWorker();
     await tab.type('half a thought');
     const { loads } = tab;
     await team.configure({ allow, env: shifted('+3d') });

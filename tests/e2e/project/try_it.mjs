@@ -76,10 +76,7 @@ test('two people in one browser stay themselves across failovers and reloads', l
   // Any node may lead. The hard case is that of a tab's own address, so each tab gets it once.
   for (const { page } of [...tabs].reverse()) {
     // People need longer to get here than the worker needs to install itself.
-    for (const tab of tabs)
-      await until('the worker runs', () =>
-        tab.page.evaluate(() => navigator.serviceWorker.controller !== null),
-      );
+    for (const tab of tabs) await tab.hasWorker();
     const { port } = new URL(page.url());
     await until("the tab's node leads", () =>
       run(

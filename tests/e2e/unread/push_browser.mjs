@@ -177,6 +177,32 @@ test('a conversation has one notification, that of its newest message', limit, a
   await worker.evaluate(async () => { for (const one of await self.registration.getNotifications()) one.close(); });
 });
 
+test('a push is silent after the tone, also of a page that the worker did not load', limit, async t => {
+  await page.evaluate(() => localStorage.setItem('livetea-device', 'sound'));
+  t.after(() => page.evaluate(() => localStorage.removeItem('livetea-device')));
+  await tab.open(`${node.url}/tea`);
+  const cdp = await tab.context.newCDPSession(page);
+  // As Shift and Reload do.
+  await Promise.all([page.waitForEvent('load'), cdp.send('Page.reload', { ignoreCache: true })]);
+  await tab.connected();
+  assert.equal(await page.evaluate(() => navigator.serviceWorker.controller), null);
+  await worker.evaluate(() => {
+    self.alerts = 0;
+    self.addEventListener('message', ({ data }) => (self.sounded = data.sounded));
+  });
+  const tag = 'livetea 905';
+  await tab.box.click(); // allows the page to play
+  await until('the worker knows of the tone', async () => {
+    await page.evaluate(() =>
+      dispatchEvent(new CustomEvent('livetea:toast', { detail: { number: 905 } })),
+    );
+    return (await worker.evaluate(() => self.sounded)) === tag;
+  });
+  await push({ notification: { title: 'ola', body: 'heard', tag } });
+  assert.deepEqual([await shown(), await worker.evaluate(() => self.alerts)], [['ola: heard'], 0]);
+  await worker.evaluate(async () => (await self.registration.getNotifications())[0].close());
+});
+
 test('an unreadable push shows, too, and a click never leaves the chat\'s origin', limit, async () => {
   await settings();
   await push('{"notifi');
