@@ -517,17 +517,23 @@ static void begin_next(struct node *node, uint64_t now_ms)
 
 /* A cluster without messages and bots switches by itself to the newest format that all members
  * read: there is nothing yet that older releases would need to read. */
-static void begin_with_newest_format(struct node *node)
+static bool can_begin_newer(const struct node *node, uint32_t *format)
 {
     struct change_view view;
     const char *oldest;
-    if (node->options.dir->format == DATA_FORMAT_NEWEST || node->in_flight[ENTRY_CHANGE] != NULL)
-        return;
-    if (node->options.chat->number > 0 || chat_has_bot_list(node->options.chat)) return;
-    if (node->guard.has_gap || !guard_takes_commands(&node->guard)) return;
+    if (node->options.dir->format == DATA_FORMAT_NEWEST) return false;
+    if (node->options.chat->number > 0 || chat_has_bot_list(node->options.chat)) return false;
     node_view(node, &view);
-    uint32_t common = formats_common(&view, node->id, &node->history.progress, &oldest);
-    if (common > node->options.dir->format) append_format(node, common);
+    *format = formats_common(&view, node->id, &node->history.progress, &oldest);
+    return *format > node->options.dir->format;
+}
+
+static void begin_with_newest_format(struct node *node)
+{
+    uint32_t format;
+    if (node->in_flight[ENTRY_CHANGE] != NULL) return;
+    if (node->guard.has_gap || !guard_takes_commands(&node->guard)) return;
+    if (can_begin_newer(node, &format)) append_format(node, format);
 }
 
 bool node_awaits_format(const struct node *node, uint64_t now_ms)
@@ -540,6 +546,12 @@ bool node_awaits_format(const struct node *node, uint64_t now_ms)
         if (!other->is_known && now_ms - other->heard_ms < FIRST_HEARTBEAT_MS) return true;
     }
     return false;
+}
+
+bool node_expects_format(const struct node *node, uint64_t now_ms)
+{
+    uint32_t format;
+    return node_awaits_format(node, now_ms) || can_begin_newer(node, &format);
 }
 
 void node_changes_step(struct node *node)

@@ -32,6 +32,8 @@ void node_changes_tick(struct node *node);
 void node_changes_step(struct node *node);
 /* Must the first message of a new cluster wait, so that the newest data format can come first? */
 bool node_awaits_format(const struct node *node, uint64_t now_ms);
+/* Is a new cluster about to switch to a newer data format? Any member can tell. */
+bool node_expects_format(const struct node *node, uint64_t now_ms);
 void node_changes_stop_leading(struct node *node);
 
 /* While this is true, the log takes no commands. */

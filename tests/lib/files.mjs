@@ -26,7 +26,7 @@ export async function transfer(node, what, bytes, { token, headers = {}, ...opti
 export async function upload(node, name, bytes, options) {
   const answer = await until(`${name} is taken`, async () => {
     const one = await transfer(node, `POST /api/uploads?name=${encodeURIComponent(name)}`, bytes, options);
-    return one.status === 503 || one.value?.error === 'not_yet' ? null : one;
+    return one.status === 503 ? null : one;
   }, 20_000, 100);
   assert.equal(answer.status, 201, answer.text);
   return answer.value;

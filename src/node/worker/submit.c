@@ -24,7 +24,7 @@ enum { RETRY_MAX_MS = FORWARD_DEADLINE_MS, RETRY_EVERY_MS = 100 };
 /* A command may be about a message that this node's store does not have yet. After this time the
  * leader is asked. */
 enum { ABOUT_MAX_MS = 500 };
-/* A new cluster switches to the newest format by itself, but may be ready a moment earlier. */
+/* A new cluster switches to the newest format by itself, but may be asked a moment earlier. */
 enum { FORMAT_MAX_MS = 3000 };
 
 static struct command_msg *command_msg_new(struct web_thread *thread, const struct command *command)

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { afterEach, describe, test } from 'node:test';
 import { Cluster, freePorts } from '../../lib/cluster.mjs';
+import { transfer } from '../../lib/files.mjs';
 import { admit } from '../../lib/members.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -72,3 +73,19 @@ describe('an error in the peers line at the first start', () => {
     assert.equal((await second.say('first', 'words')).status, 201);
   });
 });
+
+for (const nodes of [1, 3]) {
+  test(`a new cluster of ${nodes} has the newest data format once it is ready`, { timeout: deadline(90_000) }, async () => {
+    // The switch takes only milliseconds. So ask without a pause, and in several starts.
+    for (let round = 0; round < 6; round++) {
+      await cluster?.down();
+      cluster = await Cluster.prepare({ nodes });
+      const uploads = cluster.nodes.map(async node => {
+        node.start();
+        while (node.isUp && !await node.isReady().catch(() => false));
+        return transfer(node, 'POST /api/uploads?name=notes.txt', 'words');
+      });
+      for (const { value, text } of await Promise.all(uploads)) assert.notEqual(value.error, 'not_yet', text);
+    }
+  });
+}
