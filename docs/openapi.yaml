@@ -781,6 +781,7 @@ paths:
         - `leader`: it knows the leader.
         - `caught_up`: it has the whole history, except for at most the newest 1,000 messages.
           It also has the files from before its start, or no other node can serve people.
+          A new cluster has also switched to its data format.
         - `disk`: its disk has room.
         - `not_draining`: it is not stopping.
         - `joined`: it is a member of a cluster.

@@ -1,5 +1,5 @@
-// The first start of a cluster with errors in its configuration. The log names each error, and
-// correcting it is enough.
+// The first start of a cluster. The log names each error in its configuration, and correcting it
+// is enough. Once the cluster is ready, it has the newest data format.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { afterEach, describe, test } from 'node:test';
