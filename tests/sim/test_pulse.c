@@ -116,6 +116,25 @@ static void the_chat_returns_from_a_power_cut_without_a_minority(void **state)
     with_three_and_five(power_cut);
 }
 
+/* The absent machines may have been switched on together with the late one. */
+static void late_boot(void)
+{
+    simulation_run(&cluster, LONG_MS);
+    cut_power(~0u);
+    start_side(stays);
+    simulation_run(&cluster, CHANCE_MS);
+    nodes_start(copy->place);
+    simulation_run(&cluster, WAIT_MS - 500);
+    assert_null(nodes_leader());
+    assert_goes_on(2);
+    assert_all_return(2);
+}
+
+static void a_machine_that_boots_late_waits_as_long_as_the_others(void **state)
+{
+    with_three_and_five(late_boot);
+}
+
 static void shutdown_in_turn(void)
 {
     stop_side(stays);
@@ -435,6 +454,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         PROMISE("P10", the_chat_returns_from_a_power_cut_without_a_minority),
         PROMISE("P10", the_chat_returns_from_a_shutdown_in_turn),
+        cmocka_unit_test(a_machine_that_boots_late_waits_as_long_as_the_others),
         PROMISE("P10", a_reboot_does_not_wait_for_the_long_dead),
         cmocka_unit_test(after_two_failures_the_chat_waits_for_the_operator),
         cmocka_unit_test(a_reboot_among_running_voters_leaves_nobody_out),
