@@ -117,6 +117,13 @@ static void complain(const struct computer *computer, const char *error,
 
 /* ---- while it runs ---- */
 
+/* The rescue gives an old file an id with a new time, and keeps the random part. */
+static bool is_same_upload(const struct file_id *one, const struct file_id *other)
+{
+    enum { RANDOM_AT = 6 };
+    return memcmp(one->bytes + RANDOM_AT, other->bytes + RANDOM_AT, sizeof *one - RANDOM_AT) == 0;
+}
+
 void check_files_event(struct simulation *simulation, const struct event *event)
 {
     struct file_info listed;
@@ -125,7 +132,8 @@ void check_files_event(struct simulation *simulation, const struct event *event)
             file->is_removed = true;
         if (event_removes_item(event) && slice_is(event->body, file->item)) file->is_removed = true;
         for (struct slice rest = event->files; file_list_next(&rest, &listed);) {
-            if (!file_id_equal(&listed.id, &file->info.id)) continue;
+            if (!is_same_upload(&listed.id, &file->info.id)) continue;
+            file->info.id = listed.id;
             file->number = event->number;
             file->command = event->id;
             if (is_item_kind(event->kind)) text_copy(file->item, sizeof file->item, event->body);

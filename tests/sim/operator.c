@@ -231,11 +231,28 @@ static bool needs_join_line(struct computer *computer)
            strstr(status.waiting_reason, "start it with cluster.join") != NULL;
 }
 
+/* Have all members moved, before this one has learned of any new address? The manual asks for a
+ * `join` line then. */
+static bool has_lost_all_addresses(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    if (computer->joins || !computer->has_moved || computer->node->heartbeats.count == 0)
+        return false;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        const struct neighbour *known = heartbeats_named(&computer->node->heartbeats, other->name);
+        if (known != NULL && !other->is_clone && strcmp(known->address, other->address) == 0)
+            return false;
+    }
+    return true;
+}
+
 /* An earlier request may have failed, or a removal may have been done although nobody heard. */
 static void ask_again(struct simulation *simulation, struct computer *computer)
 {
     uint64_t now_ms = simulation->schedule.now_ms;
-    if (needs_join_line(computer) && may_help(simulation, computer)) {
+    if (has_lost_all_addresses(computer) ||
+        (needs_join_line(computer) && may_help(simulation, computer))) {
         computer->joins = true;
         computer_stop(computer);
         return;
