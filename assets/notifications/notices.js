@@ -68,8 +68,6 @@ export class Notices {
     this.room = room;
     if (place && !(isSame && this.place === place)) this.draw(place);
     this.place = place;
-    // A hidden tab must go on notifying after its release's last node is gone.
-    if (this.isAllowed) rare("notify");
   }
 
   /** Draws the bell and its menu, unless the server has. @param {Element} place */

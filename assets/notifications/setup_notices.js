@@ -30,6 +30,11 @@ addEventListener("livetea:device", async () => {
   if (isChosen("sound")) notices.ring = (await rare("sound")).ring;
 });
 
-hooks.start.push(() => notices.show());
+// A hidden tab must go on notifying after its release's last node is gone. Reading the permission
+// is too slow for each patch.
+function loadNotify() { if (notices.isAllowed) rare("notify"); }
+addEventListener("blur", loadNotify);
+
+hooks.start.push(() => notices.show(), loadNotify);
 hooks.joined.push(() => notices.follow());
 hooks.afterPatch.push(() => notices.show());

@@ -274,6 +274,9 @@ describe('missed messages', () => {
     // The page waits for its other tabs (Notices.WAIT_MS) before it checks the permission.
     await a.page.evaluate(() => new Promise(done => { setTimeout(done, 600); }));
     await choose('Mentions and replies');
+    // An upgrade can take the script away before the first notification needs it.
+    await a.page.evaluate(() => dispatchEvent(new Event('blur')));
+    await a.page.waitForFunction(() => window.liveteaRare.notify);
     await post(there, '@Karin is somebody else');
     const { number } = await post(there, '@kari: <b>tea</b>?');
     await until('there is a notification', async () => (await notices()).length > 0);
