@@ -81,11 +81,17 @@ const rows = {
 
 async function startTeam(program) {
   const team = await BusyTeam.start({ rooms: ROOMS, lines: 100, program });
-  for (let i = 1; i <= UNREAD_ROOMS; i++) await team.post(`room-${i}`);
   await team.fill(`room-${ROOMS - 1}`, 50);
   team.thread = await team.post('lobby');
   await team.fill('lobby', REPLIES, { thread: team.thread });
   return team;
+}
+
+/* A room with unread messages would open in the middle, and load more lines. */
+async function catchUp(tab, team) {
+  await tab.open(`${team.node.url}/-/mentions`);
+  await tab.page.click('[phx-click=read_all]');
+  await tab.page.waitForSelector('.phx-click-loading', { state: 'detached' });
 }
 
 /* Not browser.tab(), whose observers would add to the page's work. */
@@ -94,6 +100,8 @@ async function openReader(browser, team, { options, hasThread, ...screen }) {
   const page = await context.newPage();
   const tab = new Tab(context, page);
   await tab.signIn(team.cluster, team.node.url, 'Kari');
+  await catchUp(tab, team);
+  for (let i = 1; i <= UNREAD_ROOMS; i++) await team.post(`room-${i}`);
   await tab.open(`${team.node.url}/lobby${hasThread ? `/thread/${team.thread}` : ''}`);
   const session = await context.newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
