@@ -199,7 +199,7 @@ static void load_urls(struct node *node, struct slice content)
 static void take_pulse(struct node *node, struct slice body)
 {
     node->raft_is_open = true;
-    (void)node_on_pulse(node, &(struct rpc_frame){.peer = house.other, .body = body});
+    (void)node_on_pulse(node, &(struct rpc_frame){.peer = house.other, .body = body}, false);
     node->raft_is_open = false;
 }
 
