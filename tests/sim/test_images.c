@@ -199,6 +199,12 @@ static void an_original_whose_clone_has_its_place_ends(void **state)
     assert_all_have(1);
 }
 
+static void link_both_ways(unsigned one, unsigned other)
+{
+    network_cut(&cluster.network, one, other, false);
+    network_cut(&cluster.network, other, one, false);
+}
+
 /* One member has met the clone during a partition. The other, which could refuse it, then dies or
  * is removed. */
 static void a_waiting_clone_gives_way_to_an_original_that_has_gone_on(void **state)
@@ -209,8 +215,7 @@ static void a_waiting_clone_gives_way_to_an_original_that_has_gone_on(void **sta
         unsigned clone = simulation_clone(&cluster, copy->place);
         simulation_isolate(&cluster, away, true);
         simulation_isolate(&cluster, clone, true);
-        network_cut(&cluster.network, away, clone, false);
-        network_cut(&cluster.network, clone, away, false);
+        link_both_ways(away, clone);
         nodes_start(clone);
         write_some(3);
         WAIT_FOR(
@@ -243,6 +248,28 @@ static void an_original_returns_after_its_clone_has_taken_its_address(void **sta
     simulation_isolate(&cluster, copy->place, false);
     write_some(1);
     assert_all_have(1);
+}
+
+/* The member that has met the clone answers first. */
+static void an_emptied_original_heals_although_one_member_lists_its_clone(void **state)
+{
+    begin(3, 8192, WAIT_MS);
+    write_some(1);
+    unsigned misled = third(), clone = simulation_clone(&cluster, copy->place);
+    simulation_isolate(&cluster, misled, true);
+    simulation_isolate(&cluster, clone, true);
+    link_both_ways(misled, clone);
+    nodes_start(clone);
+    simulation_run(&cluster, 3 * HEARTBEAT_AWAY_MS);
+    simulation_isolate(&cluster, copy->place, true);
+    link_both_ways(misled, copy->place);
+    nodes_boot_empty(copy->place);
+    simulation_run(&cluster, 2000);
+    assert_true(copy->process.is_running);
+    computer_kill(&cluster.computers[clone], true);
+    simulation_isolate(&cluster, misled, false);
+    simulation_isolate(&cluster, copy->place, false);
+    WAIT_FOR(copy->applied == 1 && !node_is_rejoining(copy->node));
 }
 
 /* The only member that could have refused the clone has forgotten the original. */
@@ -528,6 +555,8 @@ int main(void)
         PROMISE_WITH("P1", a_clone_gets_no_vote_and_leaves, NULL, nodes_end),
         PROMISE_WITH("P1", a_clone_waits_until_the_members_hear_it, NULL, nodes_end),
         cmocka_unit_test_teardown(an_original_returns_after_its_clone_has_taken_its_address,
+                                  nodes_end),
+        cmocka_unit_test_teardown(an_emptied_original_heals_although_one_member_lists_its_clone,
                                   nodes_end),
         PROMISE("P10", a_waiting_clone_gives_way_to_an_original_that_has_gone_on),
         PROMISE_WITH("P12", an_original_whose_clone_has_its_place_ends, NULL, nodes_end),
