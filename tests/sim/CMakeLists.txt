@@ -89,7 +89,7 @@ endforeach()
 # Seeds that once failed. A change of the simulation's random draws changes their course, so they
 # count only as further seeds. The test of a fault is a scenario.
 foreach(further 1383 9302 10720 12870 14665 15480 17004 17600 19759 29226 31155 32281 34246 46438
-        68235 501962 509800 514332 518073 518672)
+        12864 18384 68235 501962 509800 514332 518073 518672)
     add_test(NAME sim.further_${further} COMMAND soak --seed ${further})
     set_tests_properties(sim.further_${further} PROPERTIES LABELS sim TIMEOUT 900)
     livetea_tier(nodes sim.further_${further})

@@ -613,11 +613,13 @@ void ledger_event(struct computer *computer, const struct event *event)
             end_in_loss(computer, ledger->indexes[event->number - 1]);
         return;
     }
-    ledger->events++;
-    ledger->lines = outside_grow(ledger->lines, ledger->events * sizeof *ledger->lines);
-    ledger->indexes = outside_grow(ledger->indexes, ledger->events * sizeof *ledger->indexes);
-    ledger->lines[ledger->events - 1] = *line;
-    ledger->indexes[ledger->events - 1] = event->index;
+    ledger->lines = outside_grow(ledger->lines, event->number * sizeof *ledger->lines);
+    ledger->indexes = outside_grow(ledger->indexes, event->number * sizeof *ledger->indexes);
+    /* A restore can add events before the log's first entry, and no node has applied those. */
+    for (; ledger->events < event->number; ledger->events++) {
+        ledger->lines[ledger->events] = computer->lines[ledger->events];
+        ledger->indexes[ledger->events] = ledger->events + 1 < event->number ? 1 : event->index;
+    }
 }
 
 void ledger_check_leader(struct simulation *simulation)

@@ -103,7 +103,9 @@ static struct checker_line tour_line(const struct event *event)
 struct checker_line users_line(const struct event *event)
 {
     bool is_of_node = event->kind == EVENT_TIME_SET_BACK || event->kind == EVENT_RESCUE_SKIPPED;
-    if (is_of_tour(event) || is_of_node) return tour_line(event);
+    /* A restore gives each room in the bin its full time again. */
+    bool is_of_restore = event->kind == EVENT_ROOM_BINNED && event->index == 0;
+    if (is_of_tour(event) || is_of_node || is_of_restore) return tour_line(event);
     struct checker_line line = {.number = event->number,
                                 .kind = kind_of(event),
                                 .about = event->about,
