@@ -32,7 +32,9 @@ addEventListener("livetea:device", async () => {
 
 // A hidden tab must go on notifying after its release's last node is gone. Reading the permission
 // is too slow for each patch.
-function loadNotify() { if (notices.isAllowed) rare("notify"); }
+function loadNotify() {
+  if (notices.isAllowed) rare("notify");
+}
 addEventListener("blur", loadNotify);
 
 hooks.start.push(() => notices.show(), loadNotify);
