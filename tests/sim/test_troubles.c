@@ -259,7 +259,8 @@ static void a_follower_that_is_slow_to_answer_gets_no_copies(void **state)
 /* ---- a peer that finishes its handshake while this node stops ---- */
 
 static struct transport_options port;
-static unsigned late_peers; /* that arrive when the next port is closed */
+static unsigned late_peers;                /* that arrive when the next port is closed */
+static struct cluster_status *late_status; /* is filled then */
 
 WRAP(int, transport_open, struct transport **out, const struct transport_options *options,
      struct errmsg *errmsg);
@@ -280,6 +281,8 @@ void __wrap_transport_close(struct transport *transport, void (*on_closed)(void 
         port.on_link(port.owner, kind, 7, "tea-7=127.0.0.1:1", link_new(port.loop));
         port.on_ask(port.owner, link_new(port.loop));
     }
+    if (late_status != NULL) node_status(owner, late_status);
+    late_status = NULL;
     __real_transport_close(transport, on_closed, owner);
 }
 
@@ -289,6 +292,21 @@ static void a_peer_may_come_until_the_port_is_closed(void **state)
     late_peers = 2;
     nodes_stop(0);
     assert_int_equal(late_peers, 0);
+}
+
+/* raft has freed its lists of members by then. */
+static void a_waiting_node_has_a_status_until_it_has_stopped(void **state)
+{
+    struct cluster_status status = {.members_count = 0};
+    begin(3);
+    nodes_stop(1);
+    nodes_stop(2);
+    nodes_boot(0);
+    simulation_run(&cluster, 1000);
+    assert_int_equal(nodes_status(0).availability, UNVERIFIED);
+    late_status = &status;
+    nodes_stop(0);
+    assert_int_equal(status.members_count, 3);
 }
 
 int main(void)
@@ -307,6 +325,7 @@ int main(void)
         cmocka_unit_test_teardown(large_entries_go_out_in_small_messages, nodes_end),
         cmocka_unit_test_teardown(a_follower_that_is_slow_to_answer_gets_no_copies, nodes_end),
         cmocka_unit_test_teardown(a_peer_may_come_until_the_port_is_closed, nodes_end),
+        cmocka_unit_test_teardown(a_waiting_node_has_a_status_until_it_has_stopped, nodes_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
