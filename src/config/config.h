@@ -250,6 +250,10 @@ static inline bool config_has_mail_server(const struct config *config)
  * needs that too, and a restored copy mails nobody by accident. */
 bool config_has_mail(const struct config *config);
 
+/* Does a chat without events get accounts on this node? Unless accounts.required says otherwise,
+ * it does if this node founds the cluster and strangers may reach it. */
+bool config_starts_with_accounts(const struct config *config);
+
 /* The default name of a node: the host's name up to the first dot. One that is too long or has
  * other characters is changed to fit. False if the host has no name. */
 bool config_host_name(char name[NODE_NAME_MAX + 1]);

@@ -96,12 +96,6 @@ struct slice conn_ip(const struct conn *conn)
     return slice_of("127.0.0.1");
 }
 
-bool first_admin_is_needed(const struct config *any)
-{
-    (void)any;
-    return false;
-}
-
 bool rooms_is_resting(const struct rooms *rooms, struct slice name)
 {
     (void)rooms;

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/streaming.h"
+#include "node/chores/chores.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
 
@@ -25,10 +26,8 @@ struct closer {
 /* Pieces have the time that the nodes agree on, so this node's own clock must not be far ahead. */
 static bool may_work(const struct web_thread *thread)
 {
-    if (thread->report == NULL || thread->is_draining || thread->is_stopping) return false;
-    const struct cluster_status *cluster = &thread->report->cluster;
-    return cluster->is_leader && cluster->is_ready &&
-           clock_wall_ms() - cluster->time_ms < STREAM_IDLE_MS;
+    return chores_may_work(thread) &&
+           clock_wall_ms() - thread->report->cluster.time_ms < STREAM_IDLE_MS;
 }
 
 static bool is_idle_since(int64_t moved_ms)

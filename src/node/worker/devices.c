@@ -1,8 +1,11 @@
 #include "node/worker/devices.h"
 
+#include <inttypes.h>
+
 #include "actions/actions.h"
 #include "base/json.h"
 #include "chat/push_language.h"
+#include "node/worker/submit.h"
 #include "node/worker/tasks.h"
 #include "push/crypto.h"
 
@@ -107,4 +110,17 @@ struct outcome devices_test_outcome(const struct round_trip *trip, uint8_t langu
         return outcome_failed(503, "busy", N_("The test was not sent. Try again in a moment."));
     }
     return (struct outcome){.status = 0};
+}
+
+/* If a command fails, the next push finds the subscription gone again. */
+void devices_end_subscriptions(struct web_thread *thread, const struct push_gone *gone)
+{
+    struct principal principal = principal_named(PRINCIPAL_OPERATOR, slice_of(OPERATOR_NAME));
+    for (size_t i = 0; i < gone->count && !thread->is_draining; i++) {
+        char number[24];
+        snprintf(number, sizeof number, "%" PRIu64, gone->all[i].subscription);
+        struct command command = {
+            .kind = EVENT_PUSH_ENDED, .account = gone->all[i].account, .text = slice_from(number)};
+        submit(thread, &principal, NULL, &(struct submission){.command = command});
+    }
 }

@@ -21,3 +21,6 @@ struct outcome devices_test(struct web_thread *thread, const struct task *task, 
                             void *owner);
 /* Reads the result that `done` gets. */
 struct outcome devices_test_outcome(const struct round_trip *trip, uint8_t language);
+
+/* Ends subscriptions that their push services no longer know. */
+void devices_end_subscriptions(struct web_thread *thread, const struct push_gone *gone);

@@ -1,4 +1,4 @@
-/* Mails people their missed messages (missed_mail.h) in rotation, on the leader's first web thread.
+/* Mails people their missed messages (missed_mail.h) in rotation.
  * No mail leaves before the last one's mail_sent is committed, so a failover repeats at most one.
  */
 #pragma once
@@ -16,7 +16,8 @@ struct deferral { /* a person whose mail the server has refused, but may still t
     uint64_t sent_count; /* of this node's accepted mails, at that time */
 };
 
-struct mailer { /* begins as zeros */
+struct mailer {
+    struct web_thread *thread;
     bool is_busy, must_record;
     size_t place;      /* of the next account in this round */
     uint64_t next_ms;  /* nothing begins before this time; clock_ms */
@@ -29,8 +30,7 @@ struct mailer { /* begins as zeros */
     struct deferral deferrals[DEFERRALS_MAX];
 };
 
-/* Call it with each report. */
-void mailer_look(struct web_thread *thread);
+void mailer_look(struct mailer *mailer);
 /* Records what the server has done with a mail to the person, if that is news. `account` may be
  * NULL. For any web thread. */
 void mailer_note(struct web_thread *thread, const struct account *account,

@@ -1,6 +1,5 @@
 /* Erases the address of a mailed link that was used or no longer works. No event does that by
  * itself: links expire silently, and a join that broke off needs its address and room again.
- * For the first web thread. Only the leader acts.
  */
 #pragma once
 #include <stdbool.h>
@@ -9,9 +8,9 @@
 struct web_thread;
 
 struct spent_links {
+    struct web_thread *thread;
     uint64_t next_ms; /* clock_ms of the next search */
     bool is_busy;     /* a command is on its way */
 };
 
-/* Call it after each report. */
-void spent_links_look(struct web_thread *thread);
+void spent_links_look(struct spent_links *state);

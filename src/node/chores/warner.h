@@ -1,15 +1,17 @@
 /* Mails the administrators about lasting problems (domain/trouble.h): when one is added, each day,
  * and when all have ended.
  *
- * The leader warns, and without a leader every node does. Nothing can be stored then, so this state
- * is only in memory. The node that has warned also reports the end. The first web thread does this.
+ * The leader warns, and without a leader every node does, so this chore ignores chores_may_work.
+ * Nothing can be stored then, so this state is only in memory. The node that has warned also
+ * reports the end.
  */
 #pragma once
 #include "chat/ids.h"
 
 struct web_thread;
 
-struct warner {                /* begins as zeros */
+struct warner {
+    struct web_thread *thread;
     uint64_t told;             /* the open problems that it has warned of */
     int64_t told_at_ms;        /* wall clock */
     bool has_warned;           /* the mail server has accepted a warning since the last recovery */
@@ -20,6 +22,5 @@ struct warner {                /* begins as zeros */
     uint64_t backoff_ms, retry_at_ms;
 };
 
-/* Call it with each report. */
-void warner_look(struct web_thread *thread);
+void warner_look(struct warner *warner);
 void warner_close(struct warner *warner);
