@@ -165,7 +165,7 @@ void node_files_view(const struct node *node, struct files_view *view);
 /* Until the first call, the node counts as one that has all files. */
 void node_set_files(struct node *node, const struct files_status *status);
 
-/* ---- what a rescue could not bring back (members/node_rescue.h) ----
+/* ---- what a rescue could not bring back (recovery/node_rescue.h) ----
  *
  * Each member reports its rescue as the healing HEALING_RESCUE, whose detail has the counts:
  *

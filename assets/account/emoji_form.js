@@ -3,7 +3,7 @@ import { Scaler } from "../files/scaler.js";
 import { upload } from "./upload_picture.js";
 import { tr } from "../base/words.js";
 
-const BYTES_MAX = 256 * 1024; // as in src/chat/items.h
+const BYTES_MAX = 256 * 1024; // as in src/chat/accounts/items.h
 const SIDE_MAX = 1024;
 const SIDE_SCALED = 128;
 

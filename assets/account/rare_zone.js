@@ -1,5 +1,5 @@
 // Offers to move the reader's quiet hours to this device's time zone. The server renders the place
-// while the two zones differ (src/pages/person.h). A device remembers that it has declined.
+// while the two zones differ (src/pages/people/person.h). A device remembers that it has declined.
 import style from "style-zone";
 import { addStyle } from "../base/add_style.js";
 import { Options } from "../dialogs/options.js";

@@ -1,4 +1,5 @@
-// The direction of texts that no node has rendered, such as drafts. See src/pages/direction.h.
+// The direction of texts that no node has rendered, such as drafts. See
+// src/pages/message/direction.h.
 
 const RIGHT_TO_LEFT = /[\u0590-\u08ff]/g;
 

@@ -1,10 +1,11 @@
 // Notices that the history has gone back within one cluster, as when it runs from an old disk. A
 // number that the page knows may then belong to another message.
 //
-// A sighting names the newest message that a page has shown (src/chat/sighting.h). While the
-// history has that message, all lower numbers are valid too. So on each connection the page asks
-// the node to confirm its sighting, and those that other pages have stored beside their drafts.
-// Until then it sends nothing that has a number. If one is gone, it acts as after a restore.
+// A sighting names the newest message that a page has shown (src/chat/messages/sighting.h). While
+// the history has that message, all lower numbers are valid too. So on each connection the page
+// asks the node to confirm its sighting, and those that other pages have stored beside their
+// drafts. Until then it sends nothing that has a number. If one is gone, it acts as after a
+// restore.
 import { ask, cluster, clusterKeys, hooks, live, outbox, person, say, store } from "./app.js";
 /** @import { Answer, Message } from "./outbox.js" */
 

@@ -86,7 +86,7 @@ export class Options {
    * contains it, else 0. @param {string} name @param {string} wanted  folded */
   static rank(name, wanted) {
     name = Options.fold(name);
-    // People type East Asian names without their blank (src/pages/directory.c).
+    // People type East Asian names without their blank (src/pages/people/directory.c).
     if (!name.includes(wanted)) name = name.replace(/ (?=[\u1000-\uffff])/g, "");
     return name === wanted ? 4 : name.startsWith(wanted) ? 3 : name.includes(` ${wanted}`) ? 2 : Number(name.includes(wanted));
   }

@@ -1,7 +1,7 @@
 // The card that offers a file for download.
 import { Options } from "../dialogs/options.js";
 
-/** As in src/pages/attachments.c. @param {string} href @param {string} name @param {string} size */
+/** As in src/pages/message/attachments.c. @param {string} href @param {string} name @param {string} size */
 export function makeCard(href, name, size) {
   const { make } = Options;
   const icon = make("span", { className: "icon i-download", ariaHidden: "true" });

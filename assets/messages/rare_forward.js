@@ -47,7 +47,7 @@ export class Forward {
     this.line = line;
     this.sender = Lines.sender(line);
     this.original = originalOf(line);
-    // Previews recognise a forward by this ending (src/pages/forwards.h).
+    // Previews recognise a forward by this ending (src/pages/message/forwards.h).
     this.link = `${this.original?.href ?? link}#forwarded`;
     this.finder = finder;
     this.box = box;

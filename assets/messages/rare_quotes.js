@@ -14,7 +14,7 @@ addStyle(style);
 /**
  * @typedef {object} Quote
  * @property {number} number
- * @property {string} [id]    its end, as in a link's stamp (src/chat/stamp.h); not from 0.6.0
+ * @property {string} [id]    its end, as in a link's stamp (link_stamp.h); not from 0.6.0
  * @property {string} paths   of its room under each of its names, with blanks between them
  * @property {string} title   of its room, for this reader
  * @property {string} sender
@@ -83,7 +83,7 @@ function addQuote(box, quote, source) {
 export class Quotes {
   static BATCH = 20; // the server's limit
   static PER_MESSAGE = 3;
-  static RECHECK_MS = 60_000; // the server reports changes only for some rooms (pages/kept.h)
+  static RECHECK_MS = 60_000; // the server reports changes only for some rooms (cached_rooms.h)
 
   /**
    * @param {object} world

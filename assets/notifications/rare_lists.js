@@ -16,7 +16,7 @@ const topOf = element => element.getBoundingClientRect().top;
 
 // ---- unread rows out of sight ----
 
-/** The reader's private style marks the rows (src/pages/my_rooms.c).
+/** The reader's private style marks the rows (src/pages/sidebar/my_rooms.c).
  * @param {Element} row @param {string} name */
 const hasMark = (row, name) => getComputedStyle(row).getPropertyValue(name) !== "";
 

@@ -1,5 +1,5 @@
 // The polls in messages: marks the reader's choice, sends votes, names the voters and closes a
-// poll. src/pages/ballot.h makes their HTML.
+// poll. src/pages/message/poll_view.h makes their HTML.
 import style from "style-poll";
 import { addStyle } from "../base/add_style.js";
 import { Ask } from "../dialogs/ask.js";

@@ -1,4 +1,4 @@
-// The form of /poll. It writes a text of the shape that src/chat/poll.h describes.
+// The form of /poll. It writes a text of the shape that src/chat/messages/poll.h describes.
 import style from "style-poll_form";
 import { addStyle } from "../base/add_style.js";
 import { Options } from "../dialogs/options.js";

@@ -1,5 +1,5 @@
-// The panel beside a room (src/pages/panel.h): scrolls it to its place, keeps the reader's place in
-// it, and reports which replies of a thread were in sight while somebody was at the page.
+// The panel beside a room (src/pages/room/panel.h): scrolls it to its place, keeps the reader's
+// place in it, and reports which replies of a thread were in sight while somebody was at the page.
 import { roomPath } from "../base/paths.js";
 import { Seen } from "./seen.js";
 /** @import { Attention } from "./attention.js" */

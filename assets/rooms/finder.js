@@ -50,7 +50,7 @@ export class Finder {
     }, true);
   }
 
-  /** Names that no room can have, because routes begin with them (src/chat/room.c). */
+  /** Names that no room can have, because routes begin with them (src/chat/rooms/room.c). */
   static RESERVED = /^(api|assets|cluster|favicon\.ico|livez?|metrics|readyz|rooms|robots\.txt|session|status)$/;
 
   /** @type {import("./rare_finder.js").OwnMenu | undefined} only accounts have one */

@@ -1,4 +1,4 @@
-// The page Unread (src/pages/catch_up.c): keeps its state in the URL, and moves the focus on.
+// The page Unread (src/pages/unread_page.c): keeps its state in the URL, and moves the focus on.
 import { replaceAddress } from "../connection/overrides.js";
 /** @import { LiveSocket } from "phoenix_live_view" */
 

@@ -5,12 +5,12 @@
  *   a file whose command is stored  goes unless the event lists it and is not erased
  *   any other file                  goes when a stored event is later than its deadline
  *
- * A file that RESCUE names stays (members/rescue_file.h), unless the chat has erased its message.
+ * A file that RESCUE names stays (recovery/rescue_file.h), unless the chat has erased its message.
  *
  * The last rule cannot race with sending, because the chat rejects the command from then on
- * (chat/files.h). It spares files that are older than the history: an operator may have given the
- * directory to the wrong cluster. Nothing goes from a folder that is not this node's, except for
- * old uploads and removed files once it is abandoned (owner.c).
+ * (chat/files/files.h). It spares files that are older than the history: an operator may have given
+ * the directory to the wrong cluster. Nothing goes from a folder that is not this node's, except
+ * for old uploads and removed files once it is abandoned (owner.c).
  *
  * The disk may hang. So no read transaction is open meanwhile: it would keep the history from
  * reusing its pages, and from being wiped.
@@ -19,7 +19,7 @@
 
 #include "base/clock.h"
 #include "cluster/files/files_state.h"
-#include "cluster/members/rescue_file.h"
+#include "cluster/recovery/rescue_file.h"
 #include "store/read_all.h"
 #include "store/times.h"
 

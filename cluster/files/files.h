@@ -92,7 +92,7 @@ struct file_request { /* the caller keeps it until on_done */
     struct file_ref file;
     uint64_t offset;
     struct shared *bytes; /* the reference is the caller's, also that of a result */
-    struct slice list;    /* see chat/files.h */
+    struct slice list;    /* see chat/files/files.h */
     struct file_allowance allowance;
     int status;
     void (*on_done)(struct file_request *request); /* may come before files_request returns */

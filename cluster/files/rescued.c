@@ -1,5 +1,5 @@
 /* Brings a file of a lost event to a majority, before the rescue sends its command again
- * (members/node_rescue.h). The view asks for one file at a time, and the status answers. */
+ * (recovery/node_rescue.h). The view asks for one file at a time, and the status answers. */
 #include "cluster/files/files_state.h"
 
 /* A piece's checksum covers the file's id, so a link would not do. */

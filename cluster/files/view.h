@@ -42,7 +42,7 @@ struct files_view { /* compared with memcmp, so its padding is zeros */
     struct trusted_date date;
     uint64_t last_erasure; /* as in struct chat */
     bool is_rejoining;     /* it has kept its files, but lacks the events that list them */
-    bool is_suspect;       /* it may be a copy, and must open no link (node_copies.h) */
+    bool is_suspect;       /* it may be a copy, and must open no link (node_clones.h) */
     bool may_refill;       /* its folder is away, and a running member has all files */
     char data_dir[256];    /* the files that its RESCUE names must stay */
     struct rescued_file rescued;

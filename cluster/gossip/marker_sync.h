@@ -14,7 +14,8 @@
  *
  * A node that the chat went on without may have markers of a lost history, which would make new
  * messages count as read or delivered. So its answers are empty, and count as empty, until its log
- * has reached the chat's terms. If it has such a history, it drops its table (members/node_fork.h).
+ * has reached the chat's terms. If it has such a history, it drops its table
+ * (recovery/node_fork.h).
  *
  * There is one question to a node at a time, and the next one waits for the response. So markers
  * never pile up in front of heartbeats and messages.

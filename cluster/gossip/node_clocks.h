@@ -51,7 +51,7 @@ struct node;
 struct clocks { /* after the start, only node_clocks.c changes it */
     struct wall_clock wall;
     struct trusted_date date;
-    int64_t reached_ms;   /* for struct directory (chat/credentials.h) */
+    int64_t reached_ms;   /* for struct directory (chat/accounts/credentials.h) */
     bool is_behind;       /* the chosen time is before the history's, and the history is right */
     bool has_inherited;   /* `date` has been compared with a leader's */
     uint64_t jump_log_ms; /* when it was last logged that deleting waits */

@@ -2,8 +2,8 @@
  * (heartbeat.h). */
 #pragma once
 #include "cluster/gossip/heartbeat.h"
-#include "cluster/members/upgrade.h"
 #include "cluster/net/rpc.h"
+#include "cluster/upgrade/upgrade.h"
 
 struct node;
 

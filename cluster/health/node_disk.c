@@ -17,7 +17,7 @@ bool node_is_up_to_date(const struct node *node, uint64_t slack)
     const struct guard *guard = &node->guard;
     bool has_leader = node->raft_is_open && node->leadership.leader != 0;
     if (!has_leader || guard_is_unfit(guard) || node_is_superseded(node)) return false;
-    if (node_leads(node)) return guard->picture.takes_commands;
+    if (node_leads(node)) return guard->view.takes_commands;
     return guard->leader_commit > 0 && fsm_decided(&node->fsm) + slack >= guard->leader_commit;
 }
 

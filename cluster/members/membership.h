@@ -14,7 +14,7 @@
  * in which the other node knows itself. That is final, because lists follow one another in the
  * log.
  *
- * Probes: A node that may be a copy asks without saying who it is (node_copies.h). Its probe has a
+ * Probes: A node that may be a copy asks without saying who it is (node_clones.h). Its probe has a
  * random id, and no cluster, name, address or data format.
  *
  *   question   version u8 = 1 | raft id u64 | cluster 16 (zeros: none yet) | joined u64
@@ -84,7 +84,7 @@ struct membership_response {
     uint32_t format;         /* the cluster's data format; for membership_judge, not sent */
     char self[SELF_SIZE];    /* the responder's name=host:port; sent with MEMBERSHIP_PROBED */
     /* With MEMBERSHIP_FOREIGN: the answering cluster works without the asker, and continues the
-     * history that begins with first_digest (node_rivals.h). */
+     * history that begins with first_digest (node_split_brain.h). */
     bool claims_history;
     struct digest first_digest;
 };

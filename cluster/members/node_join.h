@@ -3,7 +3,7 @@
  *
  * These nodes ask:
  *
- *   suspect     as a joining node, but only with probes, because it may be a copy (node_copies.h)
+ *   suspect     as a joining node, but only with probes, because it may be a copy (node_clones.h)
  *   joining     every ASK_EVERY_MS, all addresses of cluster.join and all members that it knows.
  *               A healing node also asks its peers, its former voters, and members that ask it.
  *   leaderless  a member that has heard no leader for some time asks the same way, as it may have
@@ -16,7 +16,7 @@
  *   following   the leader, while a member is silent. If a response has another address for a
  *               silent member, any node asks there, too (node_members.h).
  *   rejected     every ASK_EVERY_MS, the members that accept a connection but reject the link.
- *               Another cluster may run at their address (node_rivals.h).
+ *               Another cluster may run at their address (node_split_brain.h).
  *
  * Each question has a connection of its own, for at most ASK_DEADLINE_MS. Questions and responses
  * fit into an empty socket, so writing never waits. node_askers.h remembers new nodes that ask.

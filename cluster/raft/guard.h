@@ -51,7 +51,7 @@ struct guard_handler {
     /* The leader has other entries where ours are committed. If it returns, the message is dropped.
      * NULL: on_fatal with RAFT_CORRUPT. */
     void (*on_fork)(void *owner, const char *what);
-    /* `picture` has changed. */
+    /* `view` has changed. */
     void (*on_change)(void *owner);
     /* raft could not create a file and is about to retry. Must delete `file`, a part of the log, if
      * it exists; NULL means a snapshot, which leaves nothing behind. Returns true if the disk has
@@ -68,7 +68,7 @@ struct guard_handler {
     bool (*is_held)(void *owner);
 };
 
-struct guard_picture { /* this node's part in the cluster, as on_change reports it */
+struct raft_view { /* this node's part in the cluster, as on_change reports it */
     unsigned short state;
     raft_term term;
     raft_id leader;      /* 0: none, or silent for so long that a voter would start an election */
@@ -110,7 +110,7 @@ struct guard {
 
     /* Others may read these. */
     struct raft_tracer tracer; /* for raft_uv_set_tracer */
-    struct guard_picture picture;
+    struct raft_view view;
     bool has_gap;             /* events from before our log are missing */
     size_t gap_bytes;         /* of entries that wait for those events */
     size_t lag_bytes;         /* of applied events that the event store has not synced yet */

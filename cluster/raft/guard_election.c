@@ -19,7 +19,7 @@ static bool is_under_way(const struct guard *guard)
 {
     const struct raft *raft = guard->raft;
     return !raft->legacy.closing && raft->current_term == guard->fast.term &&
-           guard->picture.leader == 0 && guard->real.time(raft->io) < guard->fast.until;
+           guard->view.leader == 0 && guard->real.time(raft->io) < guard->fast.until;
 }
 
 static unsigned voters_before_us(const struct raft *raft, raft_id leader)

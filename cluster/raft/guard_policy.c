@@ -78,7 +78,7 @@ static bool has_silent_leader(const struct guard *guard)
 static void back_off(struct guard *guard, raft_id leader)
 {
     struct raft *raft = guard->raft;
-    bool is_new_term = guard->picture.term != 0 && raft->current_term != guard->picture.term;
+    bool is_new_term = guard->view.term != 0 && raft->current_term != guard->view.term;
     if (leader != 0) {
         unsigned kept = guard_disk_is_slow(guard) ? GUARD_DOUBLINGS_KEPT : 0;
         if (guard->doublings > kept) guard->doublings = kept;
@@ -121,11 +121,11 @@ void guard_after_step(struct guard *guard)
     bool is_of_term = guard->heard_from == leader && guard->heard_term == raft->current_term;
     if (has_silent_leader(guard) || !is_of_term) leader = 0;
     back_off(guard, leader);
-    struct guard_picture now = {.state = raft->state,
-                                .term = raft->current_term,
-                                .leader = leader,
-                                .takes_commands = takes_commands(guard)};
-    struct guard_picture *seen = &guard->picture;
+    struct raft_view now = {.state = raft->state,
+                            .term = raft->current_term,
+                            .leader = leader,
+                            .takes_commands = takes_commands(guard)};
+    struct raft_view *seen = &guard->view;
     bool is_same = now.state == seen->state && now.term == seen->term &&
                    now.leader == seen->leader && now.takes_commands == seen->takes_commands;
     if (is_same) return;

@@ -22,7 +22,7 @@
 #pragma once
 #include "base/err.h"
 #include "base/slice.h"
-#include "chat/bots.h"
+#include "chat/accounts/bots.h"
 #include "cluster/raft/manifest.h"
 
 /* The contents of a stopped node's raft directory. */

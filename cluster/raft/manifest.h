@@ -3,7 +3,7 @@
  *
  *   "LTEAMAN1" | version u32 | length u32 | cluster 16 | index u64 | number u64 | at_ms u64
  *   | digest 16 | format u32 | CRC-32C of all before u32                             = 80 bytes
- *   | the list of bots of data format 2 (chat/bots.h), or nothing
+ *   | the list of bots of data format 2 (chat/accounts/bots.h), or nothing
  *   | from format 3 on, the webhooks' cursors (store/webhook_cursors.h), or nothing
  *
  * `index` is the last entry that the snapshot covers. `number`, `at_ms` and `digest` are those of

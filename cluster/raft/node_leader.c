@@ -29,7 +29,7 @@ void node_update_leader(struct node *node)
     struct leadership *leadership = &node->leadership;
     uint64_t before = leadership->leader;
     leadership->is_ours = node->raft.state == RAFT_LEADER;
-    leadership->leader = node->guard.picture.leader;
+    leadership->leader = node->guard.view.leader;
     leadership->term = raft_current_term(&node->raft);
     if (leadership->leader == 0 && before != 0) {
         log_info("leader lost", "leader=%s", node_name_of(node, before));

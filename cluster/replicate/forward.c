@@ -3,7 +3,7 @@
 #include <utlist.h>
 
 #include "base/mem.h"
-#include "chat/ts.h"
+#include "chat/messages/slack_ts.h"
 #include "cluster/replicate/backlog.h"
 
 /* A command that is still held after this time would hardly get its answer before the deadline. */

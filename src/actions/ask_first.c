@@ -1,6 +1,6 @@
 #include "actions/ask_first.h"
 
-#include "chat/addressees.h"
+#include "chat/accounts/mailed_links.h"
 
 enum { NAMED_MAX = 10, QUESTION_MAX = 16 * 1024 };
 

@@ -6,7 +6,7 @@
  */
 #pragma once
 #include "actions/task.h"
-#include "chat/address_list.h"
+#include "chat/accounts/address_list.h"
 
 #define AGREED_FIELD "agreed", .is_form_only = true
 

@@ -1,6 +1,6 @@
 /* One-time codes (RFC 6238) as authenticator apps make them: HMAC-SHA-1, 6 digits, 30 seconds. */
 #pragma once
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 
 /* Returns the time step of the typed code, or 0 if it is wrong. Blanks are ignored. The app's clock
  * may be off by one step. */

@@ -3,8 +3,8 @@
 
 #include "actions/actions.h"
 #include "base/text.h"
-#include "chat/file_tokens.h"
-#include "chat/items.h"
+#include "chat/accounts/items.h"
+#include "chat/files/file_tokens.h"
 
 static bool has_blank(struct slice text)
 {
@@ -56,7 +56,8 @@ static void plan_add_emoji(struct task *task)
     }
 }
 
-/* The leader sees only the account's role, which its token may lack (chat/credentials.h). */
+/* The leader sees only the account's role, which its token may lack (chat/accounts/credentials.h).
+ */
 static void plan_remove_emoji(struct task *task)
 {
     struct slice name = take_name(task);

@@ -4,7 +4,7 @@
  * links that commands have printed, which must keep working.
  */
 #include "actions/actions.h"
-#include "chat/token.h"
+#include "chat/accounts/token.h"
 
 /* The end of a logged link, in base64url. It is part of the secret, so nobody can drop it. */
 static const char logged_suffix[] = "FromALog";

@@ -3,7 +3,7 @@
 
 #include "actions/actions.h"
 #include "base/crypto.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 
 /* A former login counts only in the repeat of a change that is complete. */
 static const struct account *find_subject(struct task *task)

@@ -4,11 +4,11 @@
 
 #include "actions/ask_first.h"
 #include "base/ascii.h"
-#include "chat/account_rules.h"
-#include "chat/address_list.h"
-#include "chat/addressees.h"
-#include "chat/all_accounts.h"
-#include "chat/push_language.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/address_list.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/accounts/mailed_links.h"
+#include "chat/accounts/push_language.h"
 #include "config/config.h"
 #include "mail/mail.h"
 

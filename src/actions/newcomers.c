@@ -1,6 +1,6 @@
 #include "actions/newcomers.h"
 
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "config/config.h"
 
 static bool is_unset(const struct config *config)

@@ -1,6 +1,6 @@
-/* The actions on a person's sections (chat/sections.h). Each makes one change to the newest list,
- * and is planned again if another device was faster. So both changes hold. */
-#include "chat/sections.h"
+/* The actions on a person's sections (chat/rooms/sections.h). Each makes one change to the newest
+ * list, and is planned again if another device was faster. So both changes hold. */
+#include "chat/rooms/sections.h"
 
 #include <stdlib.h>
 

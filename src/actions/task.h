@@ -19,10 +19,10 @@
 #pragma once
 #include "base/arena.h"
 #include "base/fields.h"
-#include "chat/credentials.h"
+#include "chat/accounts/credentials.h"
 #include "chat/outcome.h"
-#include "chat/room_access.h"
-#include "chat/room_rules.h"
+#include "chat/rooms/room_access.h"
+#include "chat/rooms/room_rules.h"
 #include "store/sweep.h"
 
 enum { TASK_STEPS_MAX = 1 + 2 * DEFAULT_ROOMS_MAX };
@@ -58,7 +58,7 @@ struct action {
     void (*plan)(struct task *task);
 };
 
-struct deed { /* what a live page asks for; all is copied */
+struct action_request { /* what a live page asks for; all is copied */
     const struct action *action;
     struct slice room;           /* its key, or empty */
     struct slice target;         /* for action->target, such as "@kari @ola"; or empty */
@@ -85,7 +85,7 @@ struct task_step {
     struct slice room;        /* for a command in a room, whose body is body.text */
     struct command_id id;     /* zeros = a new one. If it is used, the task fails as too late */
     uint64_t about;           /* the message that it names, or 0 */
-    struct slice files;       /* a list (chat/files.h) */
+    struct slice files;       /* a list (chat/files/files.h) */
     bool is_by_operator;      /* the operator sends it instead of the actor */
     bool is_by_subject;       /* the person task->account sends it instead of the actor */
     bool is_by_inviter;       /* the person body.inviter sends it instead of the actor */

@@ -1,6 +1,6 @@
 #include "api/bot_feed.h"
 
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 
 bool bot_feed_is_listener(const struct bot_feed *feed, const struct account *account)
 {

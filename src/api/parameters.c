@@ -3,7 +3,7 @@
 #include "api/input.h"
 #include "base/duration.h"
 #include "base/text.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 #include "node/worker/web_thread.h"
 
 const struct field api_messages_fields[] = {

@@ -6,10 +6,10 @@
  *   bot         "Authorization: Bearer lvt_...", or the token in the URL of an incoming webhook
  *               or in a form for Slack's API.
  *               Other values of that header are ignored, because they may be meant for a proxy
- *   account     such a header with a person's token (chat/credentials.h), or a cookie that names a
+ *   account     such a header with a person's token (credentials.h), or a cookie that names a
  *               session. The API takes the cookie only for reads and uploads
  *   person      a header from the proxy: proxy_login.h
- *   visitor     a cookie: cookie.h. A WebSocket gets its principal with the join (chat/token.h)
+ *   visitor     a cookie: cookie.h. A WebSocket gets its principal with the join (token.h)
  *
  * Once accounts are enabled, there are no persons, visitors or anonymous clients any more, and a
  * bot needs a read token to read: the token in a webhook's URL must not open the history.
@@ -35,9 +35,9 @@ enum route_access {
     FOR_SIGN_IN, /* browsers that need not be signed in */
     FOR_API,
     FOR_SCRIPTS,    /* as FOR_API, or a cookie with an Origin, which the route must check */
-    FOR_FILES,      /* as FOR_API, or a reader's token in the URL (chat/file_tokens.h) */
+    FOR_FILES,      /* as FOR_API, or a reader's token in the URL (chat/files/file_tokens.h) */
     FOR_ACCOUNTS,   /* a token, or an operator */
-    FOR_ASSISTANTS, /* a token, which may be limited (chat/grant.h); no other access takes those */
+    FOR_ASSISTANTS, /* a token, which may be limited (grant.h); no other access takes those */
     FOR_WEBHOOKS,   /* with a wrong token the principal is anonymous, and the route rejects it */
     FOR_SLACK,      /* the same, also for a wrong token in the header */
     FOR_PROBES,     /* also under a host name that is not ours: load balancers and monitors */

@@ -1,4 +1,5 @@
-/* The cookie that carries a browser's session (chat/token.h) from one page load to the next.
+/* The cookie that carries a browser's session (chat/accounts/token.h) from one page load to the
+ * next.
  *
  * The cookie is called "livetea". Browsers send a host's cookies to all its ports, so two clusters
  * on one host name see each other's. If the browser has a "livetea" cookie of another cluster, this
@@ -11,7 +12,7 @@
  * changes the cookie but not that date, so a stolen cookie cannot renew itself.
  */
 #pragma once
-#include "chat/token.h"
+#include "chat/accounts/token.h"
 #include "web/http.h"
 
 #define COOKIE_HOST_PREFIX "__Host-"

@@ -4,7 +4,7 @@
  * Passwords are compared in NFC, because keyboards differ in how they write accents.
  */
 #pragma once
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 
 void password_hash(char out[PASSWORD_HASH_MAX + 1], struct slice password);
 /* An empty hash matches nothing, but takes as long as any other. */

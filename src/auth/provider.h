@@ -5,7 +5,7 @@
  */
 #pragma once
 #include "base/crypto.h"
-#include "chat/credentials.h"
+#include "chat/accounts/credentials.h"
 #include "config/config.h"
 
 struct json;

@@ -33,14 +33,14 @@
 #pragma once
 
 #include "base/hash_table.h"
-#include "chat/accounts.h"
-#include "chat/catalog.h"
+#include "chat/accounts/accounts.h"
 #include "chat/dedup.h"
-#include "chat/deletions.h"
 #include "chat/event.h"
+#include "chat/messages/deletions.h"
+#include "chat/messages/invalidations.h"
 #include "chat/rate.h"
 #include "chat/rejections.h"
-#include "chat/retractions.h"
+#include "chat/rooms/catalog.h"
 
 /* The result of chat_apply, for the first node of the command. */
 enum chat_outcome {
@@ -102,7 +102,7 @@ struct chat {
     uint64_t index;  /* of the last raft entry that was applied */
     int64_t at_ms;   /* of the last event */
     struct digest digest;
-    int64_t next_ts_us;  /* the lowest ts for a new message (ts.h) */
+    int64_t next_ts_us;  /* the lowest ts for a new message (slack_ts.h) */
     int64_t sure_ts_us;  /* next_ts_us without the guesses of placeholders; it never falls */
     int64_t set_back_ms; /* how far the time was set back in all; at_ms plus this never falls */
     struct dedup window;
@@ -129,7 +129,7 @@ struct chat {
     size_t rooms_count;         /* including deleted ones */
     size_t public_count;        /* public rooms that are not deleted */
     struct deletions deletions;
-    struct retractions retractions;
+    struct invalidations invalidations;
     struct catalog *catalog; /* NULL in an open cluster */
     struct chat_room *stale; /* linked by next_stale */
 };

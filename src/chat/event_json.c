@@ -4,9 +4,9 @@
 #include "base/json.h"
 #include "base/not_zeroed.h"
 #include "base/text.h"
-#include "chat/poll.h"
-#include "chat/streaming.h"
-#include "chat/ts.h"
+#include "chat/messages/poll.h"
+#include "chat/messages/slack_ts.h"
+#include "chat/messages/streaming.h"
 
 /* The member for event.about. */
 static const char *about_key(enum event_kind kind)

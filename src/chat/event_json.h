@@ -17,7 +17,7 @@
  * Pure.
  */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/accounts/accounts.h"
 
 struct json;
 

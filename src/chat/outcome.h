@@ -26,7 +26,7 @@ struct outcome {                   /* zeroed = done */
     uint64_t number;               /* of the command's event; 0 = no command was accepted */
     uint64_t index;                /* of the event's raft entry; 0 = only the store knows it */
     int64_t at_ms;                 /* the event's time, if `index` is set */
-    int64_t ts_us;                 /* the message's ts (ts.h), if `index` is set */
+    int64_t ts_us;                 /* the message's ts (slack_ts.h), if `index` is set */
 };
 
 /* `code` must be a string constant. */

@@ -72,7 +72,7 @@ bool has_lost_a_room(const struct accounts *before, const struct accounts *after
 bool may_create_rooms(const struct accounts *accounts, const struct principal *principal,
                       struct restrictions restrictions);
 /* May the reader learn that this person or bot exists? A guest sees only themselves and those who
- * share a room or a direct conversation with them, unless it is parted (parting.h).
+ * share a room or a direct conversation with them, unless it is parted (guest_isolation.h).
  * False if `person` is NULL. */
 bool reader_sees_person(const struct account *reader, const struct account *person);
 /* The same for a principal. */

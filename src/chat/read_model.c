@@ -3,7 +3,7 @@
 #include <assert.h>
 
 #include "base/mem.h"
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 
 void recent_init(struct recent_messages *recent)
 {

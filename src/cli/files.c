@@ -8,8 +8,8 @@
 
 #include "base/hash_table.h"
 #include "base/json.h"
-#include "chat/accounts.h"
-#include "chat/room.h"
+#include "chat/accounts/accounts.h"
+#include "chat/rooms/room.h"
 #include "cli/file_words.h"
 #include "cli/history.h"
 #include "cli/table.h"

@@ -9,7 +9,7 @@
 #include "base/saved_text.h"
 #include "base/text.h"
 #include "base/words.h"
-#include "chat/address_list.h"
+#include "chat/accounts/address_list.h"
 
 enum { FILE_MAX = 1024 * 1024, TEXT_MAX = 8192 };
 enum { ROUNDS_MS = 15 * 60 * 1000, WAIT_MAX_S = 120 }; /* greylisting often lasts five minutes */

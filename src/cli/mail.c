@@ -1,6 +1,6 @@
 /* The command `mail test`: lets a node send a mail. */
 #include "base/json.h"
-#include "chat/mail_address.h"
+#include "chat/accounts/mail_address.h"
 #include "cli/admin.h"
 
 enum { DEADLINE_MS = 100 * 1000 }; /* the mail may wait behind others */

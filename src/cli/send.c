@@ -3,7 +3,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
-#include "chat/split.h"
+#include "chat/messages/split.h"
 #include "cli/diagnosis.h"
 #include "cli/upload.h"
 #include "cli/write_request.h"

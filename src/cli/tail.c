@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/text.h"
-#include "chat/streaming.h"
+#include "chat/messages/streaming.h"
 #include "cli/bearer.h"
 #include "cli/cli.h"
 #include "cli/file_words.h"

@@ -2,7 +2,7 @@
  * sender or its token, and a request that may be repeated with the same id. One thread.
  */
 #pragma once
-#include "chat/files.h"
+#include "chat/files/files.h"
 #include "cli/admin.h"
 #include "cli/bearer.h"
 

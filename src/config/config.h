@@ -21,7 +21,7 @@
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/words.h"
-#include "chat/mail_address.h"
+#include "chat/accounts/mail_address.h"
 #include "chat/permissions.h"
 #include "cluster/members/join_token.h"
 #include "cluster/node.h"

@@ -1,7 +1,7 @@
 /* For an export of one person's data (--person): what they have chosen, scheduled and read. */
 #include "base/json.h"
-#include "chat/sections.h"
-#include "chat/ts.h"
+#include "chat/messages/slack_ts.h"
+#include "chat/rooms/sections.h"
 #include "export/leaving.h"
 #include "store/read_markers.h"
 

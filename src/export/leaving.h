@@ -108,7 +108,8 @@ int leaving_take(void *owner, const struct event *event, struct shared *bytes);
 bool leaving_load(struct leaving *leaving, uint64_t number, struct event *event);
 /* The same for a message, unless it has expired or its room was deleted. */
 bool leaving_read(void *owner, uint64_t number, struct event *message);
-/* Fills an empty `value` (chat/changes.h). Returns false for a removed message without replies. */
+/* Fills an empty `value` (chat/messages/changes.h). Returns false for a removed message without
+ * replies. */
 bool leaving_changes(struct leaving *leaving, const struct event *message, struct buf *value);
 /* Counts a thread's replies before the event `end`, also those that were removed. */
 uint64_t leaving_count_replies(struct leaving *leaving, uint64_t thread, uint64_t end);

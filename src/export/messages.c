@@ -65,7 +65,8 @@ bool leaving_load(struct leaving *leaving, uint64_t number, struct event *event)
     leaving->failure = spool_load(&leaving->spool, &item, &bytes, &leaving->errmsg);
     if (leaving->failure == 0) leaving->failure = event_decode(event, bytes, &leaving->errmsg);
     if (leaving->failure != 0) return false;
-    /* After a wrong date each ts stays ahead (chat/ts.h), but importers take it for the time. */
+    /* After a wrong date each ts stays ahead (chat/messages/slack_ts.h), but importers take it for
+     * the time. */
     if (event->version >= FORMAT_TS && event->ts_offset > TS_AHEAD_MAX_US)
         event->ts_offset = number % 1000;
     return true;

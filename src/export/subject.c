@@ -2,10 +2,10 @@
  * what Slack's layout has no place for. */
 #include "base/json.h"
 #include "base/text.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/messages/slack_ts.h"
 #include "chat/permissions.h"
-#include "chat/schedules.h"
-#include "chat/ts.h"
+#include "chat/schedules/schedules.h"
 #include "export/leaving.h"
 #include "slack/emoji.h"
 

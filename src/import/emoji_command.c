@@ -4,7 +4,7 @@
 
 #include "base/file.h"
 #include "base/text.h"
-#include "chat/items.h"
+#include "chat/accounts/items.h"
 #include "cli/admin.h"
 #include "cli/bearer.h"
 #include "import/slack_emoji.h"

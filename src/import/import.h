@@ -238,7 +238,7 @@ void replay_messages(struct import *import);
 bool uploads_goes_by_name(const struct json *file);
 /* Describes a file of a message for the spool. */
 void uploads_describe(struct buf *out, const struct json *file);
-/* Stores the described files, and appends them to `list` (chat/files.h). For each one that it
+/* Stores the described files, and appends them to `list` (chat/files/files.h). For each one that it
  * skips, it appends a line to `text`. */
 void uploads_take(struct import *import, const struct spool_item *item, struct slice described,
                   struct buf *list, struct buf *text);

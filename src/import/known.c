@@ -1,6 +1,6 @@
 /* Finds the people and rooms of earlier imports in a backup, and notes later deletions. */
 #include "base/text.h"
-#include "chat/all_rooms.h"
+#include "chat/rooms/all_rooms.h"
 #include "import/import.h"
 
 /* ---- facts ---- */

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/sorted.h"
-#include "chat/ts.h"
+#include "chat/messages/slack_ts.h"
 #include "import/import.h"
 #include "store/read_markers.h"
 

@@ -6,7 +6,7 @@
  * unless a comment says otherwise.
  */
 #pragma once
-#include "chat/name_index.h"
+#include "chat/accounts/name_index.h"
 #include "import/table.h"
 #include "offline/backup_reader.h"
 

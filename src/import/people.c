@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/repair.h"
 #include "base/text.h"
-#include "chat/account_rules.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/all_accounts.h"
 #include "import/import.h"
 #include "slack/ids.h"
 

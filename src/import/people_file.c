@@ -11,7 +11,7 @@
 #include "base/repair.h"
 #include "base/saved_text.h"
 #include "base/text.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "import/import.h"
 
 enum { PEOPLE_FILE_MAX = 32 * 1024 * 1024, FIRST_LINE_MAX = 4096 };

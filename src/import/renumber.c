@@ -5,8 +5,8 @@
  */
 #include "base/little_endian.h"
 #include "base/text.h"
-#include "chat/all_rooms.h"
 #include "chat/body.h"
+#include "chat/rooms/all_rooms.h"
 #include "import/import.h"
 
 /* ---- links ---- */

@@ -4,9 +4,9 @@
  * deletions that are new. */
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/changes.h"
-#include "chat/message_rules.h"
-#include "chat/split.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/message_rules.h"
+#include "chat/messages/split.h"
 #include "import/import.h"
 #include "slack/emoji.h"
 

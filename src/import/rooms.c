@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/sorted.h"
 #include "base/text.h"
-#include "chat/all_accounts.h"
-#include "chat/all_rooms.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/rooms/all_rooms.h"
 #include "import/import.h"
 #include "slack/message.h"
 

@@ -5,9 +5,9 @@
 #include "base/mem.h"
 #include "base/repair.h"
 #include "base/text.h"
-#include "chat/account_rules.h"
-#include "chat/all_accounts.h"
-#include "chat/room_rules.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/rooms/room_rules.h"
 #include "import/import.h"
 
 static void fail(struct import *import, const char *what, const char *name)

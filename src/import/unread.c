@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/checksum.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
 #include "projections/lines.h"

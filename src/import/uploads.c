@@ -6,7 +6,7 @@
 
 #include "base/file.h"
 #include "base/repair.h"
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "import/copies.h"
 #include "import/import.h"
 

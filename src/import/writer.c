@@ -5,8 +5,8 @@
  * all others as it checks a backup, and the callers keep to its limits.
  */
 #include "chat/markup/people.h"
+#include "chat/messages/slack_ts.h"
 #include "chat/permissions.h"
-#include "chat/ts.h"
 #include "import/import.h"
 #include "offline/fresh_dir.h"
 

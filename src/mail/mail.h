@@ -4,8 +4,8 @@
  */
 #pragma once
 #include "base/buf.h"
+#include "chat/accounts/mail_address.h"
 #include "chat/ids.h"
-#include "chat/mail_address.h"
 
 enum { MAIL_HEADER_MAX = 900, MAIL_BODY_MAX = 256 * 1024 }; /* bytes */
 

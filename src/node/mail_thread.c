@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "node/job_thread.h"
 
 enum { PROBE_FIRST_MS = 60 * 1000, PROBE_MAX_MS = 15 * 60 * 1000, HOUR_MS = 3600 * 1000 };

@@ -7,8 +7,8 @@
  */
 #pragma once
 #include "base/histogram.h"
-#include "cluster/members/upgrade.h"
 #include "cluster/node.h"
+#include "cluster/upgrade/upgrade.h"
 #include "pages/overview.h"
 #include "push/sender.h"
 #include "web/conn.h"

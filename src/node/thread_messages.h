@@ -130,7 +130,7 @@ struct room_msg { /* MSG_ROOM_OPEN, MSG_ROOM_LOADED, MSG_ROOM_CLOSE */
     uint64_t next_seq;    /* the seq that the room's next message will get */
     uint64_t applied;     /* the newest event that this node has applied, of any kind */
     int status;           /* 0, or an ERR_ code if the store could not be read */
-    struct shared *state; /* the room's (chat/room.h), with a reference; or NULL */
+    struct shared *state; /* the room's (chat/rooms/room.h), with a reference; or NULL */
     size_t count;
     struct shared *messages[RECENT_MAX]; /* oldest first, one reference each */
     struct shared *changes[RECENT_MAX];  /* of each message, or NULL; one reference each */

@@ -8,7 +8,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
-#include "chat/rescue_kinds.h"
+#include "chat/rescue/rescue_kinds.h"
 #include "cli/history.h"
 #include "offline/backup_reader.h"
 #include "store/read_markers.h"

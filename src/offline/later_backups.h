@@ -14,7 +14,8 @@ bool is_backup_name(const char *name);
 struct later_backup {
     const char *path;
     uint64_t number; /* of the last event that could be read */
-    /* The events after the restored backup, as far as restore_needs_kind (chat/rescue_kinds.h). */
+    /* The events after the restored backup, as far as restore_needs_kind
+     * (chat/rescue/rescue_kinds.h). */
     struct shared **events;
     size_t count;
 };

@@ -2,8 +2,8 @@
 
 #include "base/clock.h"
 #include "base/crypto.h"
-#include "chat/rescue.h"
-#include "chat/topics.h"
+#include "chat/rescue/overruling.h"
+#include "chat/rescue/rescue.h"
 #include "offline/progress.h"
 #include "store/read_all.h"
 
@@ -30,7 +30,7 @@ static void describe_in_room(struct buf *out, const struct chat *chat,
                              const struct command *command)
 {
     struct event event = {.kind = command->kind, .room = command->room, .body = command->text};
-    struct sender_id id = topic_of(&event, 0).who;
+    struct sender_id id = target_of(&event, 0).who;
     const char *login = login_of(accounts_find(chat->accounts, &id));
     if (command->kind == EVENT_MEMBER_REMOVED)
         buf_printf(out, "remove %s from ", login);

@@ -1,5 +1,5 @@
 /* Repeats in a restored history what a later backup has taken from people's access, with the
- * planner of rescues (chat/rescue.h). Prints a line for each change. One thread.
+ * planner of rescues (chat/rescue/rescue.h). Prints a line for each change. One thread.
  */
 #pragma once
 #include "offline/fresh_dir.h"

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/sizes.h"
 #include "pages/pages.h"
-#include "pages/sidebar.h"
+#include "pages/sidebar/sidebar.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 

@@ -9,17 +9,17 @@
 #include "actions/address.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/file_names.h"
-#include "chat/room.h"
-#include "pages/directory.h"
-#include "pages/forwards.h"
-#include "pages/markup.h"
+#include "chat/files/file_names.h"
+#include "chat/rooms/room.h"
+#include "pages/message/forwards.h"
+#include "pages/message/markup.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
+#include "pages/people/directory.h"
+#include "pages/people/picture.h"
 #include "pages/phrase.h"
-#include "pages/picture.h"
-#include "pages/read_marks.h"
-#include "pages/sidebar.h"
+#include "pages/sidebar/sidebar.h"
+#include "pages/unread/read_marks.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 
@@ -275,7 +275,7 @@ static void on_read_room(struct live_event *event)
 
 static void on_decline_address(struct live_event *event)
 {
-    page_act(event, &(struct deed){.action = &action_decline_address});
+    page_act(event, &(struct action_request){.action = &action_decline_address});
 }
 
 static const struct page_event events[] = {

@@ -4,9 +4,9 @@
 
 #include <inttypes.h>
 
-#include "pages/markup.h"
+#include "pages/message/markup.h"
+#include "pages/message/result.h"
 #include "pages/paging.h"
-#include "pages/result.h"
 #include "pages/scheduled.h"
 #include "pages/visitor.h"
 #include "pages/when.h"

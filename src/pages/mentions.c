@@ -2,10 +2,10 @@
  * Direct messages are listed only while they are unread. */
 #include <stdlib.h>
 
+#include "pages/message/result.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
-#include "pages/read_all.h"
-#include "pages/result.h"
+#include "pages/unread/read_all.h"
 #include "pages/visitor.h"
 
 enum { ROWS_MAX = 100, PARTS = INBOX_MENTIONS | INBOX_NAMED | INBOX_READ };

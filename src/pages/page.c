@@ -7,17 +7,17 @@ void send_message(struct live_event *event, const struct command *command,
     host->submit(host->owner, live_defer(event), command, uploads);
 }
 
-void page_act(struct live_event *event, const struct deed *deed)
+void page_act(struct live_event *event, const struct action_request *request)
 {
     const struct page_host *host = page_host(event->channel->host);
-    host->act(host->owner, live_defer(event), deed);
+    host->act(host->owner, live_defer(event), request);
 }
 
 void page_act_here(struct live_event *event, const struct action *action)
 {
     if (page_account(event->live) == NULL) return;
-    page_act(event,
-             &(struct deed){action, route_room(event->live->route), .params = event->params});
+    page_act(event, &(struct action_request){action, route_room(event->live->route),
+                                             .params = event->params});
 }
 
 void page_act_on(struct live_event *event, const struct action *action, struct slice room,
@@ -25,10 +25,10 @@ void page_act_on(struct live_event *event, const struct action *action, struct s
 {
     LOCAL_BUF(target, LOGIN_MAX + 2);
     buf_printf(&target, "@%s", person->login);
-    page_act(event, &(struct deed){.action = action,
-                                   .room = room,
-                                   .target = buf_slice(&target),
-                                   .params = event->params});
+    page_act(event, &(struct action_request){.action = action,
+                                             .room = room,
+                                             .target = buf_slice(&target),
+                                             .params = event->params});
 }
 
 const char *page_explain(const struct outcome *outcome)

@@ -6,12 +6,12 @@
  */
 #pragma once
 #include "actions/task.h"
+#include "chat/accounts/token.h"
+#include "chat/messages/link_stamp.h"
+#include "chat/messages/sighting.h"
 #include "chat/outcome.h"
 #include "chat/read_model.h"
-#include "chat/room_access.h"
-#include "chat/sighting.h"
-#include "chat/stamp.h"
-#include "chat/token.h"
+#include "chat/rooms/room_access.h"
 #include "live/channel.h"
 #include "pages/route.h"
 
@@ -21,7 +21,7 @@ struct projections;
 
 enum { READER_RECENT = 6 }; /* rooms and threads that a reader may open within a second */
 
-struct recent_positions { /* read markers that the thread's view may not have yet: see unread.h */
+struct recent_positions { /* read markers that the thread's view may lack: read_position.h */
     unsigned next;        /* index of the entry to replace next */
     struct {
         struct room_key room;
@@ -42,7 +42,7 @@ struct reader { /* live->reader: survives a change of rooms */
     uint64_t seen; /* number of the newest message that the page has shown; 0 = none */
     uint64_t read; /* number of the newest message in sight; 0 = none */
     uint64_t line; /* number of the message below the "New" line; 0 = no line */
-    uint64_t goal; /* number of the message that the next room opens at, or 0; see opening.h */
+    uint64_t goal; /* number of the message that the next room opens at, or 0; see prefetch.h */
     char from[NODE_NAME_MAX + 1]; /* node that served the page before, as the page says; or empty */
     bool touch;                   /* the browser has no mouse */
     bool has_say;                 /* the page's script sends messages over the topic "say" */
@@ -55,12 +55,11 @@ struct reader { /* live->reader: survives a change of rooms */
     uint64_t thread;     /* the page shows this thread, or 0; the page sets it */
     /* ---- for person.c ---- */
     struct shown_person shown[PERSON_PLACES];
-    /* ---- for unread.c ---- */
+    /* ---- for read_position.c ---- */
     bool looks;
     bool is_idle;      /* the page's script says that nobody is at it */
     bool keeps_unread; /* has marked the open room as unread */
-    uint64_t
-        run_from; /* number of the first message of the last run (missed.h); also from a join */
+    uint64_t run_from; /* first message of the last run (unread_divider.h); also from a join */
     struct recent_positions recent;
     uint32_t title_count;   /* unread messages at the last rendering; my_rooms.c sets it */
     uint32_t title_for_you; /* the part of title_count that has a badge, such as mentions */
@@ -129,7 +128,7 @@ struct page_host {
     /* ---- acting, for the user of wait->channel. Each ends with live_resume ---- */
     void (*submit)(void *owner, struct live_wait *wait, const struct command *command,
                    const struct json *uploads);
-    void (*act)(void *owner, struct live_wait *wait, const struct deed *deed);
+    void (*act)(void *owner, struct live_wait *wait, const struct action_request *request);
     /* Asks for a ticket to upload a file. */
     void (*ticket)(void *owner, struct live_wait *wait, struct slice name, uint64_t size);
 
@@ -202,7 +201,7 @@ static inline const struct page_host *page_host(const struct live_host *host)
 void send_message(struct live_event *event, const struct command *command,
                   const struct json *uploads);
 /* Carries out an action for the event's user. PAGE_DONE follows. */
-void page_act(struct live_event *event, const struct deed *deed);
+void page_act(struct live_event *event, const struct action_request *request);
 /* The same in the page's room, with the event's fields. Does nothing in an open cluster. */
 void page_act_here(struct live_event *event, const struct action *action);
 /* The same for an action that is about one person, in a room or in none. */
@@ -217,7 +216,7 @@ void page_new_id(const struct live *live, struct command_id *id);
 /* Reads messages of a room. PAGE_HISTORY follows. Returns false, and does nothing, if the reader
  * may not read the room. */
 bool page_history(struct live *live, struct slice room, struct page_place place);
-/* Searches for `words` (chat/search.h) in the reader's rooms. PAGE_HISTORY follows. */
+/* Searches for `words` (chat/search/search.h) in the reader's rooms. PAGE_HISTORY follows. */
 void page_search(struct live *live, struct slice words, uint64_t before, bool wants_best);
 /* Finds a message of any room that the reader may read, with its changes. The caller drops it. */
 bool page_message(const struct live *live, uint64_t number, struct message *message);

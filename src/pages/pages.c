@@ -6,8 +6,8 @@
 #include "base/crypto.h"
 #include "base/text.h"
 #include "base/version.h"
-#include "pages/markup.h"
-#include "pages/sidebar.h"
+#include "pages/message/markup.h"
+#include "pages/sidebar/sidebar.h"
 
 /* ---- the frame ---- */
 

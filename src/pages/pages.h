@@ -75,16 +75,16 @@ void pages_unavailable(struct buf *out, struct slice error_message, const struct
 
 /* ---- shared models ----
  *
- * They get the lists of each new overview (pages/lists.h), and keep a reference to them until the
- * next ones come. These functions return false if pages show nothing new: then there is nothing to
- * broadcast. */
+ * They get the lists of each new overview (pages/sidebar/lists.h), and keep a reference to them
+ * until the next ones come. These functions return false if pages show nothing new: then there is
+ * nothing to broadcast. */
 
-struct bodies;
+struct body_cache;
 struct lists;
 
 struct shared_options {
-    struct slice room;     /* for chat only */
-    struct bodies *bodies; /* shared by the room's models, or NULL */
+    struct slice room;         /* for chat only */
+    struct body_cache *bodies; /* shared by the room's models, or NULL */
     struct locale locale;
     bool is_status_apart; /* browsers cannot reach /status, as behind a proxy */
     struct slice ui_title;
@@ -115,7 +115,7 @@ void *room_shared_new(const struct shared_options *options);
 void room_shared_free(void *shared);
 bool room_shared_lists(void *shared, struct lists *lists);
 
-/* Sets the room's state (chat/room.h). Keeps a reference. Then call topic_broadcast. */
+/* Sets the room's state (chat/rooms/room.h). Keeps a reference. Then call topic_broadcast. */
 void room_shared_set_state(void *shared, struct shared *state);
 
 /* How to add a room's new messages and send them:

@@ -1,7 +1,7 @@
 #include "pages/phrase.h"
 
-#include "chat/account.h"
-#include "chat/stand_ins.h"
+#include "chat/accounts/account.h"
+#include "chat/messages/fallback_names.h"
 
 enum { COUNTED_MAX = 1024 };
 

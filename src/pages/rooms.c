@@ -4,13 +4,13 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/belonging.h"
-#include "pages/directory.h"
-#include "pages/markup.h"
+#include "pages/message/markup.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
-#include "pages/people.h"
+#include "pages/people/directory.h"
+#include "pages/people/people.h"
 #include "pages/phrase.h"
+#include "pages/room/room_controls.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 
@@ -86,12 +86,12 @@ static void rooms_unmount(struct live *live, void *page)
 
 static void create(struct live_event *event)
 {
-    page_act(event, &(struct deed){&action_create_room, .params = event->params});
+    page_act(event, &(struct action_request){&action_create_room, .params = event->params});
 }
 
 static void open_direct(struct live_event *event)
 {
-    page_act(event, &(struct deed){&action_open_direct, .params = event->params});
+    page_act(event, &(struct action_request){&action_open_direct, .params = event->params});
 }
 
 static const struct page_event events[] = {
@@ -111,7 +111,7 @@ static void rooms_handle_info(struct live *live, void *page, int kind, const str
     if (info->question.len > 0)
         model->question = mem_string(info->question.at, info->question.len);
     else if (info->outcome->status == 0)
-        belonging_go_to(live, info->room);
+        room_controls_go_to(live, info->room);
     else
         errmsg_set(&model->error, "%s", page_explain(info->outcome));
 }

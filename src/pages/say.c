@@ -5,18 +5,18 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/changes.h"
-#include "chat/file_tokens.h"
-#include "chat/poll.h"
-#include "chat/split.h"
-#include "pages/directory.h"
-#include "pages/emoji.h"
-#include "pages/forwards.h"
-#include "pages/kept.h"
-#include "pages/notices.h"
-#include "pages/person.h"
-#include "pages/reactors.h"
-#include "pages/result.h"
+#include "chat/files/file_tokens.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/poll.h"
+#include "chat/messages/split.h"
+#include "pages/message/emoji.h"
+#include "pages/message/forwards.h"
+#include "pages/message/reactors.h"
+#include "pages/message/result.h"
+#include "pages/people/directory.h"
+#include "pages/people/person.h"
+#include "pages/room/cached_rooms.h"
+#include "pages/sidebar/notices.h"
 #include "projections/later.h"
 
 enum { REPLY_MAX = 2048 };
@@ -274,12 +274,12 @@ static void on_schedule(struct live_event *event, const struct action *action)
     LOCAL_BUF(number, RENDER_DIGITS_MAX);
     params_read_json(&params, json_get(payload, "fields"));
     params_set(&params, "key", json_text(payload, "id"));
-    struct deed deed = {.action = action,
-                        .room = slice_of(""),
-                        .target = params_get(&params, "id"),
-                        .params = &params};
+    struct action_request request = {.action = action,
+                                     .room = slice_of(""),
+                                     .target = params_get(&params, "id"),
+                                     .params = &params};
     if (action != &action_schedule) {
-        page_act(event, &deed);
+        page_act(event, &request);
     } else if (!read_room(&route, event->channel, json_get(payload, "room"))) {
         refuse(event, chat_rejection_message(CHAT_ROOM_INVALID), NULL);
     } else if (thread != 0 && is_from_other_cluster(event)) {
@@ -288,8 +288,8 @@ static void on_schedule(struct live_event *event, const struct action *action)
         buf_add_u64(&number, thread);
         if (thread != 0) params_set(&params, "thread", buf_slice(&number));
         params_set(&params, "text", json_text(payload, "text"));
-        deed.room = route_room(&route);
-        page_act(event, &deed);
+        request.room = route_room(&route);
+        page_act(event, &request);
     }
 }
 
@@ -417,16 +417,16 @@ static void on_form(struct live_event *event)
 {
     struct page_route route;
     LOCAL_PARAMS(params);
-    struct deed deed = {
+    struct action_request request = {
         .room = slice_of(""), .params = &params, .session = event->channel->session->number};
     if (user_of(event->channel) == NULL) return;
     params_read_json(&params, json_get(event->payload, "fields"));
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++)
-        if (slice_is(params_get(&params, "do"), forms[i].name)) deed.action = forms[i].action;
-    if (deed.action == NULL || !may_wait(event)) return;
+        if (slice_is(params_get(&params, "do"), forms[i].name)) request.action = forms[i].action;
+    if (request.action == NULL || !may_wait(event)) return;
     if (read_room(&route, event->channel, json_get(event->payload, "room")))
-        deed.room = route_room(&route);
-    page_act(event, &deed);
+        request.room = route_room(&route);
+    page_act(event, &request);
 }
 
 /* {"request":"PUT","fields":{"endpoint":"https://..."}} */
@@ -434,17 +434,17 @@ static void on_push(struct live_event *event)
 {
     if (user_of(event->channel) == NULL) return;
     LOCAL_PARAMS(params);
-    struct slice request = json_text(event->payload, "request");
-    struct deed deed = {
+    struct slice method = json_text(event->payload, "request");
+    struct action_request request = {
         .room = slice_of(""), .params = &params, .session = event->channel->session->number};
-    if (deed.session == 0) return;
+    if (request.session == 0) return;
     params_read_json(&params, json_get(event->payload, "fields"));
     for (size_t i = 0; i < sizeof push_requests / sizeof *push_requests; i++)
-        if (slice_is(request, push_requests[i].request)) deed.action = push_requests[i].action;
-    if (slice_is(request, "GET"))
+        if (slice_is(method, push_requests[i].request)) request.action = push_requests[i].action;
+    if (slice_is(method, "GET"))
         answer_push(event, &(struct outcome){.status = 0});
-    else if (deed.action != NULL && may_wait(event))
-        page_act(event, &deed);
+    else if (request.action != NULL && may_wait(event))
+        page_act(event, &request);
 }
 
 /* {"numbers":[48214]} */
@@ -606,7 +606,7 @@ static void on_team_emoji(struct live_event *event)
 
 static void on_keep(struct live_event *event)
 {
-    uint32_t id = event->live == NULL ? 0 : kept_add(event->live, say_forget);
+    uint32_t id = event->live == NULL ? 0 : cached_rooms_add(event->live, say_forget);
     if (id != 0) answer_number(event, "id", id);
 }
 

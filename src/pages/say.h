@@ -21,9 +21,9 @@ struct followed {    /* rooms that the page gets notices of, whichever room it s
 uint64_t say_number(const struct json *payload, const char *name);
 /* Reports a removed message to all readers of a page, because old replies on it may quote it. */
 void say_removed(const struct topic *page, uint64_t number);
-/* Tells the page to drop its copy of a room (pages/kept.h). */
+/* Tells the page to drop its copy of a room (pages/room/cached_rooms.h). */
 void say_forget(struct channel *channel, uint32_t id);
-/* Tells the page to request its quotes of linked messages again (pages/kept.h). */
+/* Tells the page to request its quotes of linked messages again (pages/room/cached_rooms.h). */
 void say_quotes_changed(struct channel *channel);
 /* Tells a page that has the list of custom emoji that it is outdated. It hears that once. */
 void say_emoji_changed(struct page_socket *socket);

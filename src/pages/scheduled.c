@@ -4,12 +4,12 @@
 #include <stdlib.h>
 
 #include "base/zones.h"
-#include "chat/schedules.h"
-#include "pages/excerpt.h"
-#include "pages/my_rooms.h"
+#include "chat/schedules/schedules.h"
+#include "pages/message/excerpt.h"
+#include "pages/message/result.h"
+#include "pages/message/thread_marks.h"
 #include "pages/phrase.h"
-#include "pages/result.h"
-#include "pages/thread_marks.h"
+#include "pages/sidebar/my_rooms.h"
 #include "pages/when.h"
 
 enum { AGAIN_MS = 100, EXCERPT_HTML_MAX = 40 * 1024 };

@@ -1,5 +1,6 @@
-/* A reader's scheduled messages (chat/schedules.h): their rows on the page Later, and their count
- * above a message box. assets/later/send_later.js has the form, and handles the rows' buttons. */
+/* A reader's scheduled messages (chat/schedules/schedules.h): their rows on the page Later, and
+ * their count above a message box. assets/later/send_later.js has the form, and handles the rows'
+ * buttons. */
 #pragma once
 #include "base/arena.h"
 #include "pages/page.h"

@@ -2,9 +2,9 @@
  * and "before=NUMBER" for older results. The page opens with its results, so that it stays as it is
  * when it moves to another node. */
 #include "base/text.h"
+#include "pages/message/result.h"
 #include "pages/pages.h"
 #include "pages/phrase.h"
-#include "pages/result.h"
 #include "pages/visitor.h"
 #include "pages/when.h"
 

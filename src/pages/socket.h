@@ -13,7 +13,7 @@ struct page_socket {
     struct session session;    /* from the last join */
     uint8_t proven[16];        /* the session id of its cookie, or of the last join */
     struct followed *followed; /* pages/say.h; NULL = no rooms */
-    struct kept_rooms *kept;   /* pages/kept.h; NULL = none */
+    struct kept_rooms *kept;   /* pages/room/cached_rooms.h; NULL = none */
     bool has_emoji;            /* the page has the present list of custom emoji */
     bool knows_stranded;       /* the last value that say_stranded has sent */
     /* ---- from the host ---- */

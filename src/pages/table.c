@@ -1,6 +1,6 @@
 /* Which page a URL shows. */
 #include "base/text.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 #include "pages/pages.h"
 #include "projections/projections.h"
 

@@ -2,12 +2,12 @@
  * their newest reply. */
 #include <stdlib.h>
 
+#include "pages/message/result.h"
+#include "pages/message/thread_marks.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
 #include "pages/phrase.h"
-#include "pages/read_all.h"
-#include "pages/result.h"
-#include "pages/thread_marks.h"
+#include "pages/unread/read_all.h"
 #include "pages/visitor.h"
 
 enum { ROWS_MAX = 50 };

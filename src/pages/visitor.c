@@ -2,10 +2,10 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "chat/markup/groups.h"
 #include "pages/health_words.h"
-#include "pages/person.h"
+#include "pages/people/person.h"
 
 /* Each name of each group takes a selector. */
 enum { OWN_RULES_MAX = 1024 + 16 * JOINED_ROOMS_MAX * (ROOM_NAMES_MAX + 1) };

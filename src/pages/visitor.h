@@ -6,11 +6,11 @@
  */
 #pragma once
 #include "chat/markup/names.h"
-#include "pages/my_rooms.h"
 #include "pages/page.h"
 #include "pages/pages.h"
-#include "pages/person.h"
-#include "pages/unread.h"
+#include "pages/people/person.h"
+#include "pages/sidebar/my_rooms.h"
+#include "pages/unread/read_position.h"
 
 enum name_state {
     NAME_IDLE,

@@ -1,7 +1,7 @@
 #include "projections/audit.h"
 
 #include "chat/body.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 
 /* ---- writing ---- */
 

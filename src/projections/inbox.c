@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "base/sorted.h"
-#include "chat/all_accounts.h"
-#include "chat/marker.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/messages/read_marker.h"
 #include "chat/permissions.h"
 #include "projections/later.h"
 #include "projections/lines.h"

@@ -20,7 +20,7 @@
  * All answers are for one room, so a change costs only where it shows. Pure.
  */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/accounts/accounts.h"
 #include "chat/markup/names.h"
 #include "projections/projections.h"
 
@@ -37,7 +37,7 @@ struct inbox_reader {
     const struct sender_id *id;
     struct slice name;                  /* only in an open cluster */
     const struct markers_view *markers; /* has their former names there; may be NULL */
-    /* Returns the position of one of their read markers (chat/marker.h). */
+    /* Returns the position of one of their read markers (chat/messages/read_marker.h). */
     uint64_t (*position)(const struct inbox_reader *reader, const struct room_key *room);
     const void *owner;
     uint64_t read_after; /* INBOX_READ gives only the read items after this event; 0 = all */

@@ -1,8 +1,8 @@
 #include "projections/later.h"
 
 #include "base/not_zeroed.h"
-#include "chat/changes.h"
-#include "chat/membership.h"
+#include "chat/messages/changes.h"
+#include "chat/rooms/membership.h"
 
 /* ---- rows ---- */
 

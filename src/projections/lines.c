@@ -1,6 +1,6 @@
 #include "projections/lines.h"
 
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 
 static uint64_t bit_of(uint64_t seq)
 {

@@ -1,7 +1,7 @@
 /* The projection of mentions: whom each message mentions.
  *
- * A message mentions those in its list (chat/mentions.h), and the author of the message that it
- * quotes. @all and @here mean nobody in a reply that only a thread shows. A group counts as
+ * A message mentions those in its list (chat/messages/mentions.h), and the author of the message
+ * that it quotes. @all and @here mean nobody in a reply that only a thread shows. A group counts as
  * naming each of its members.
  *
  * Without a list, a row has the name as it was written, because replaced logins and names are
@@ -9,8 +9,8 @@
  * gets a row for each reading. In an open cluster it is the longest name that somebody has written
  * under.
  */
-#include "chat/changes.h"
 #include "chat/markup/parts.h"
+#include "chat/messages/changes.h"
 #include "projections/projections.h"
 
 enum {

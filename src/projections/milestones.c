@@ -1,5 +1,5 @@
-/* The projection of milestones: the few events from which chat/bot_rooms.h gets the same result as
- * from the whole history.
+/* The projection of milestones: the few events from which chat/rooms/bot_rooms.h gets the same
+ * result as from the whole history.
  *
  * They are the events that create a bot, add or remove one, or rename or delete a room. Between two
  * of these in a room, they are also its first use, and each bot's first and last message.
@@ -7,7 +7,7 @@
  * The rows have only numbers, and depend on no body that can be erased. A start reads the events
  * from the store, so an erased title stays unknown.
  */
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 #include "projections/projections.h"
 
 static bool is_bot(const struct projecting *p, const struct sender_id *id)

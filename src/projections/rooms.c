@@ -1,6 +1,6 @@
 /* The projection of rooms: their kind, their end, and how much of them is deleted. */
-#include "chat/membership.h"
-#include "chat/room.h"
+#include "chat/rooms/membership.h"
+#include "chat/rooms/room.h"
 #include "projections/projections.h"
 
 static void add_partners(struct projecting *p, struct room_row *room)

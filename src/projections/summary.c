@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/sorted.h"
-#include "chat/marker.h"
+#include "chat/messages/read_marker.h"
 
 /* ---- the filter ---- */
 

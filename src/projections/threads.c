@@ -9,8 +9,8 @@
  */
 #include "projections/threads.h"
 
-#include "chat/changes.h"
-#include "chat/membership.h"
+#include "chat/messages/changes.h"
+#include "chat/rooms/membership.h"
 
 /* ---- followers ---- */
 

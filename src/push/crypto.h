@@ -3,7 +3,7 @@
  * P-256; public ones are uncompressed points. Any thread.
  */
 #pragma once
-#include "chat/notifications.h"
+#include "chat/accounts/notifications.h"
 
 enum { PUSH_SALT_SIZE = 16, PUSH_OVERHEAD = 103 /* bytes that encryption adds */ };
 

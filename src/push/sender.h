@@ -14,8 +14,8 @@
  */
 #pragma once
 #include "base/err.h"
+#include "chat/accounts/notifications.h"
 #include "chat/ids.h"
-#include "chat/notifications.h"
 #include "push/services.h"
 
 enum {

@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "cluster/members/peer_progress.h"
 #include "cluster/members/redeem.h"
+#include "cluster/recovery/peer_progress.h"
 #include "config/settings.h"
 #include "setup/addresses.h"
 

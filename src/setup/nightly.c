@@ -19,7 +19,7 @@
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "base/platform.h"
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 #include "chat/event.h"
 #include "cli/backup_scan.h"
 #include "cli/history.h"

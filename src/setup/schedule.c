@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 #include "setup/setup.h"
 
 #define TIMER_DIR  "/etc/systemd/system/livetea-backup.timer.d"

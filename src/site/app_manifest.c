@@ -1,7 +1,7 @@
 /* The web app manifest, with which browsers install the chat. It is not a built-in file, because it
  * has the team's name. */
 #include "base/json.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "node/worker/web_thread.h"
 #include "site/site_internal.h"
 #include "web/assets.h"

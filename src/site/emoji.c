@@ -1,7 +1,7 @@
 /* The page /-/emoji, where members add and remove custom emoji. Guests only see them. */
 
 #include "api/accounts/lists.h"
-#include "chat/items.h"
+#include "chat/accounts/items.h"
 #include "site/form_page.h"
 
 struct emoji_row {

@@ -1,6 +1,6 @@
 /* The form for somebody who has forgotten their password: /-/forgot. */
 #include "actions/address.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "node/worker/web_thread.h"
 #include "site/form_page.h"
 

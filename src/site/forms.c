@@ -7,8 +7,8 @@
 #include "node/worker/page_markers.h"
 #include "node/worker/submit.h"
 #include "node/worker/viewers.h"
-#include "pages/lists.h"
 #include "pages/pages.h"
+#include "pages/sidebar/lists.h"
 #include "site/site_internal.h"
 
 static enum chat_rejection take_name(struct request_context *ctx, struct slice name,

@@ -4,8 +4,8 @@
 
 #include "actions/mailed_links.h"
 #include "base/mem.h"
-#include "chat/address_list.h"
-#include "chat/addressees.h"
+#include "chat/accounts/address_list.h"
+#include "chat/accounts/mailed_links.h"
 #include "node/worker/tasks.h"
 
 enum { SENDING_MS = HTTP_RESPONSE_MAX_MS - 2 * BARRIER_DEADLINE_MS };
@@ -89,11 +89,11 @@ static void invite_next(struct sending *sending)
     params_set(&params, "email", slice_from(sending->list.addresses[page->invited->results_count]));
     params_set(&params, "role", slice_from(role_names[is_for_members ? ROLE_MEMBER : ROLE_GUEST]));
     params_set(&params, "room", room);
-    struct deed deed = {.action = &action_invite,
-                        .params = &params,
-                        .language = page->language,
-                        .is_from_page = true};
-    tasks_run(page->ctx->thread, &page->ctx->caller.principal, &deed, on_invited, sending);
+    struct action_request request = {.action = &action_invite,
+                                     .params = &params,
+                                     .language = page->language,
+                                     .is_from_page = true};
+    tasks_run(page->ctx->thread, &page->ctx->caller.principal, &request, on_invited, sending);
 }
 
 void invite_box_send(struct form_page *page)

@@ -1,9 +1,9 @@
 /* A room's settings: /-/rooms/ROOM. Without JavaScript, the forms of the room's own page are posted
  * here too. */
 #include "base/text.h"
-#include "chat/bot_rooms.h"
 #include "chat/markup/groups.h"
-#include "pages/thread_marks.h"
+#include "chat/rooms/bot_rooms.h"
+#include "pages/message/thread_marks.h"
 #include "site/form_page.h"
 
 struct room_settings_page {

@@ -1,7 +1,7 @@
 /* A person's own settings: /-/settings. */
 #include "api/accounts/lists.h"
 #include "base/clock.h"
-#include "pages/picture.h"
+#include "pages/people/picture.h"
 #include "site/token_box.h"
 
 struct settings_session {

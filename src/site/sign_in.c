@@ -1,8 +1,8 @@
 /* The pages for people who are not signed in: /-/sign-in, /-/join/TOKEN and /-/reset/TOKEN. */
 #include "actions/address.h"
 #include "base/text.h"
-#include "chat/account_rules.h"
-#include "chat/addressees.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/mailed_links.h"
 #include "node/worker/web_thread.h"
 #include "site/form_page.h"
 

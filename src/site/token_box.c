@@ -5,7 +5,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/directory.h"
+#include "pages/people/directory.h"
 
 enum { CONVERSATIONS_MAX = 50 }; /* the form offers the most recent ones */
 

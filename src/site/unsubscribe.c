@@ -1,6 +1,6 @@
 /* /-/unsubscribe/TOKEN. Scanners open links, so GET changes nothing. A mail program's POST
  * (RFC 8058) has no cookie or CSRF token, so only the token counts, and the body is ignored. */
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "site/form_page.h"
 
 struct unsubscribe_page {

@@ -4,7 +4,7 @@
 #include "base/repair.h"
 #include "base/text.h"
 #include "base/unseen.h"
-#include "chat/split.h"
+#include "chat/messages/split.h"
 #include "slack/secrets.h"
 #include "slack/text.h"
 

@@ -2,7 +2,7 @@
 
 #include "base/ascii.h"
 #include "base/text.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/permissions.h"
 
 void slack_add_hex_id(struct buf *out, char letter, const void *bytes, size_t size)

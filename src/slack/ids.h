@@ -4,8 +4,8 @@
  * upper-case hex. A person's id is never the login, which as `channel` could name a room.
  */
 #pragma once
-#include "chat/accounts.h"
-#include "chat/catalog.h"
+#include "chat/accounts/accounts.h"
+#include "chat/rooms/catalog.h"
 
 #define SLACK_TEAM_ID "T0LIVETEA"
 

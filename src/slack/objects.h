@@ -1,8 +1,8 @@
 /* Writes users, channels and messages as Slack's JSON: for the Web API, for apps' events and for
  * the export. The caller has checked that the reader may see them. Pure. */
 #pragma once
-#include "chat/changes.h"
-#include "chat/files.h"
+#include "chat/files/files.h"
+#include "chat/messages/changes.h"
 #include "slack/ids.h"
 
 struct slack_writer {

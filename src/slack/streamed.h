@@ -1,4 +1,4 @@
-/* Converts the pieces of a streamed message (chat/streaming.h) to our markup. Pure. */
+/* Converts the pieces of a streamed message (chat/messages/streaming.h) to our markup. Pure. */
 #pragma once
 #include "slack/options.h"
 

@@ -3,7 +3,7 @@
  * The node that takes the command from a client checks it with its own event store. chat_apply then
  * checks it against later changes, which this store did not have yet. */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/accounts/accounts.h"
 #include "store/event_store.h"
 
 struct about_text { /* a command's text that comes from the store */

@@ -6,7 +6,7 @@
  * the names of the changed settings. Its id is the command_id_own of the settings_shared.
  */
 #pragma once
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 #include "store/event_store.h"
 
 struct audit_entry {

@@ -1,6 +1,6 @@
 /* The folder with the uploaded files of backups and exports.
  *
- *   ID.DIGEST   a file's plain bytes (chat/files.h), both parts in hex. It is complete and synced
+ *   ID.DIGEST   a file's plain bytes (chat/files), both parts in hex. It is complete and synced
  *   partial     the file that is being written
  *
  * A name never gets other bytes, so any number of backups can share a folder.
@@ -11,7 +11,7 @@
 #pragma once
 #include <stdio.h>
 
-#include "chat/files.h"
+#include "chat/files/files.h"
 
 #define BACKUP_MARK_ENDING ".in-place"
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "base/mem.h"
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 #include "store/event_store_internal.h"
 #include "store/traces.h"
 

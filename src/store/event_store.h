@@ -2,15 +2,15 @@
  *
  *   events    number (u64, native order, MDB_INTEGERKEY) -> the event (chat/event.h)
  *   streams   room, zero byte, seq (u64 big-endian) -> number of the message (u64), then its
- *             changes (chat/changes.h), if there are any
+ *             changes (chat/messages/changes.h), if there are any
  *   commands  command id (16 bytes) -> number (u64)
  *   rooms     room -> seq, number, time, sender id and run of its last message, then its state
- *             (chat/room.h)
- *   accounts  account id (16 bytes) -> its state (chat/account.h); from data format 3 on
+ *             (chat/rooms/room.h)
+ *   accounts  account id (16 bytes) -> its state (chat/accounts/account.h); from data format 3 on
  *   spare     like `events`: second copies (spare.c); from data format 7 on, and may be missing
  *   meta      "format", "cluster", "last", "removed" and "overwritten 2" (the marks: struct
  *             event_meta), "derived" (version of streams, commands and rooms, which follow from
- *             the events; missing = 1), "deletions" (chat/deletions.h, then a CRC-32C),
+ *             the events; missing = 1), "deletions" (chat/messages/deletions.h, then a CRC-32C),
  *             "settings" (the number of the last settings_shared, then a CRC-32C),
  *             "set backs" (the list of times.h, then a CRC-32C; from data format 5 on),
  *             "erased" (the list of traces.h; from data format 6 on)
@@ -22,14 +22,15 @@
  *
  * If an event removes a message, the store erases that message's body and those of its edits. Their
  * bytes stay in unused parts of the file until wipe.h overwrites them. Messages that a cut has
- * deleted (chat/deletions.h) are erased only by that wipe. Until then, readers hide their texts.
+ * deleted (chat/messages/deletions.h) are erased only by that wipe. Until then, readers hide their
+ * texts.
  *
  * The store does not decide anything. It rejects what does not fit: a gap in the numbers, the
  * directory of another cluster, or a newer format.
  */
 #pragma once
 #include "base/err.h"
-#include "chat/room_access.h"
+#include "chat/rooms/room_access.h"
 
 struct event_store;
 struct event_reader;

@@ -27,8 +27,8 @@
 
 #include "base/checksum.h"
 #include "base/little_endian.h"
-#include "chat/changes.h"
-#include "chat/room.h"
+#include "chat/messages/changes.h"
+#include "chat/rooms/room.h"
 #include "store/mend.h"
 #include "store/read_all.h"
 
@@ -299,7 +299,7 @@ static inline uint32_t room_checksum(struct slice name, struct slice value)
     return value.len == ROOM_VALUE ? sum : crc32c_more(sum, slice_skip(value, ROOM_VALUE));
 }
 
-/* The room's state (chat/room.h) in a value of `rooms`. */
+/* The room's state (chat/rooms/room.h) in a value of `rooms`. */
 static inline struct slice room_row_state(struct slice value)
 {
     return slice_skip(value, ROOM_VALUE);
@@ -327,7 +327,8 @@ static inline int accounts_table_open(MDB_txn *txn, unsigned flags, MDB_dbi *tab
     return mdb_dbi_open(txn, "accounts", flags, table);
 }
 
-/* In rows.c. Reads all accounts into a table (chat/accounts.h). Returns 0 or an ERR_ code. */
+/* In rows.c. Reads all accounts into a table (chat/accounts/accounts.h). Returns 0 or an ERR_ code.
+ */
 int accounts_table_read(MDB_txn *txn, struct accounts **accounts);
 
 /* These are in rows.c, too. The first returns 0 or ERR_DATA. */

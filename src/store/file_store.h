@@ -5,8 +5,8 @@
  *                          begins as a hard link to its upload
  *   OWNER                  only in files.dir: who may delete here (cluster/files/owner.c)
  *
- * All names are in hex, and AB is the last byte of the id (chat/files.h). The command's id outlives
- * the erasure of its event, so a node can always find out whether a file is still needed.
+ * All names are in hex, and AB is the last byte of the id (chat/files/files.h). The command's id
+ * outlives the erasure of its event, so a node can always find out whether a file is still needed.
  *
  * Each piece is followed by the file's digest up to there, 16 bytes, and a CRC-32C u32 of id,
  * offset u64, piece and digest. So a read notices damage, and an upload needs no state in memory.
@@ -17,7 +17,7 @@
 #pragma once
 #include "base/err.h"
 #include "base/shared.h"
-#include "chat/files.h"
+#include "chat/files/files.h"
 
 #define FILE_OWNER "OWNER"
 /* An empty file in the data directory: the node has used a folder that a mount may hide. */

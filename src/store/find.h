@@ -6,7 +6,7 @@
  * those dates, and later edits.
  */
 #pragma once
-#include "chat/files.h"
+#include "chat/files/files.h"
 #include "store/search_filter.h"
 
 enum {

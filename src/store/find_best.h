@@ -1,4 +1,5 @@
-/* Finds the best matches of a search, with the scan of find.h and the score of chat/search.h.
+/* Finds the best matches of a search, with the scan of find.h and the score of
+ * chat/search/search.h.
  *
  * The first pass takes the words and their other forms. If the whole history has no such message
  * that the reader may read, a second pass also allows typos and a missing word. A search that runs

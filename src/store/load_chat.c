@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "chat/bot_makers.h"
-#include "chat/parting.h"
+#include "chat/accounts/bot_makers.h"
+#include "chat/rooms/guest_isolation.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"
 
@@ -156,7 +156,7 @@ int event_store_restore(struct event_store *store, struct chat *chat, struct err
     event_reader_close(reader);
     if (rv == 0) {
         chat_update_catalog(chat);
-        parting_mark_all(chat);
+        guest_isolation_mark_all(chat);
     }
     if (rv == ERR_UNREADABLE)
         return damaged(errmsg,

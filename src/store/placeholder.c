@@ -2,8 +2,8 @@
  * all that it says comes from the derived tables and from other events. It leaves its room in the
  * same state as the message did, so that the later events still continue the history.
  */
-#include "chat/changes.h"
-#include "chat/ts.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/slack_ts.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"
 

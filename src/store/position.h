@@ -16,7 +16,7 @@
  * Call the functions with a reader between event_reader_begin and event_reader_end, on any thread.
  */
 #pragma once
-#include "chat/sighting.h"
+#include "chat/messages/sighting.h"
 #include "store/event_store.h"
 
 enum { POSITION_CHECKS_MAX = 20 };

@@ -53,7 +53,7 @@ int event_reader_room_after(struct event_reader *reader, struct slice room, uint
 int event_reader_message(struct event_reader *reader, uint64_t number, struct event *event,
                          struct slice *bytes);
 
-/* Reads a room's state (chat/room.h). */
+/* Reads a room's state (chat/rooms/room.h). */
 int event_reader_room_state(struct event_reader *reader, struct slice room, struct slice *state);
 
 int event_reader_deletions(struct event_reader *reader, struct deletions *deletions);

@@ -3,7 +3,8 @@
  * A position is the seq of the first message that a person has not seen. The messages of a room
  * are numbered without gaps, so of 120 messages somebody at 101 has 20 unread, less those that were
  * removed (projections/lines.h). Somebody who opened a room before anybody wrote there is at 1.
- * chat/marker.h says how a room is marked as unread, and which markers belong to no room.
+ * chat/messages/read_marker.h says how a room is marked as unread, and which markers belong to no
+ * room.
  *
  * Positions only rise. To merge two tables, take the higher values of each position. So nodes can
  * exchange positions in any order and as often as they like, and all end up with the same table.
@@ -40,7 +41,7 @@
 #include "base/buf.h"
 #include "base/limits.h"
 #include "base/shared.h"
-#include "chat/marker.h"
+#include "chat/messages/read_marker.h"
 
 /* A position as it is in memory, in the file and between nodes, little-endian:
  *

@@ -1,9 +1,9 @@
 #include "store/redact.h"
 
 #include "base/unseen.h"
-#include "chat/changes.h"
 #include "chat/event_json.h"
-#include "chat/poll.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/poll.h"
 #include "store/event_store_internal.h"
 
 struct redaction {

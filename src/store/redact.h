@@ -12,7 +12,7 @@
  *   a reaction, a description  nothing, unless it is shown
  *   a removed message          not who wrote it, if that is a guest who has left the room
  *   a pin, a removal           not who did it, unless the guest sees that person
- *   what is gone for good      nothing, not even its sender (chat/deletions.h)
+ *   what is gone for good      nothing, not even its sender (chat/messages/deletions.h)
  *
  * Everything that sends events to a program calls this: the feeds, outgoing webhooks and the
  * sockets of apps. They first decide by the stored event whether the program wants it. So an edit

@@ -1,5 +1,5 @@
 /* What happens in the data directory of a member that has lost its data, and joins again under a
- * new id (cluster/members/node_rejoin.h). The file REJOIN has the step, so each start resumes:
+ * new id (cluster/recovery/node_rejoin.h). The file REJOIN has the step, so each start resumes:
  *
  *   ASKS      The old data stays as it is. The node runs in the empty folder `rejoining`.
  *   ADMITTED  The next start deletes the old data, and writes a new VERSION.
@@ -63,7 +63,7 @@ int rejoin_open(struct data_dir *dir, const struct rejoin_options *options, stru
 /* Records that the data cannot be used. The caller then closes the directory, and opens it again.
  * This and the next two functions return 0 or ERR_IO. */
 int rejoin_begin(struct data_dir *dir, bool is_empty, const char *reason, struct errmsg *errmsg);
-/* The same for a history that contradicts the cluster's (cluster/members/node_fork.h). */
+/* The same for a history that contradicts the cluster's (cluster/recovery/node_fork.h). */
 int rejoin_begin_fork(struct data_dir *dir, bool has_own_log, const char *reason,
                       struct errmsg *errmsg);
 int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg);

@@ -1,6 +1,6 @@
 /* The event numbers that a merge with Slack's messages has given to other events. A link with such
- * a number and no stamp (chat/stamp.h) means one message if it was made before the merge, and
- * another if it was made after.
+ * a number and no stamp (chat/messages/link_stamp.h) means one message if it was made before the
+ * merge, and another if it was made after.
  *
  * They are kept among the read markers, like the cursors of webhooks. So they reach every node and
  * every backup.

@@ -20,7 +20,7 @@ struct rows_room { /* a room after the events that were added */
     int64_t last_at_ms;
     struct sender_id last_sender_id;
     uint32_t run;
-    struct shared *state; /* see chat/room.h */
+    struct shared *state; /* see chat/rooms/room.h */
     size_t first, last;   /* its first and last message in `rows`; ROWS_NONE = none was added */
     bool has_new_state;
 };

@@ -1,6 +1,6 @@
 #include "store/schedule_text.h"
 
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 #include "store/read_all.h"
 
 bool schedule_add_text(struct buf *out, struct event_reader *reader,

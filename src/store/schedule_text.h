@@ -1,6 +1,7 @@
-/* Reads the text of a scheduled message, which is only in its event (chat/schedules.h). */
+/* Reads the text of a scheduled message, which is only in its event (chat/schedules/schedules.h).
+ */
 #pragma once
-#include "chat/scheduled.h"
+#include "chat/schedules/scheduled.h"
 #include "store/event_store.h"
 
 /* Appends the text, in a short read of its own. It checks no access, so take the schedule from the

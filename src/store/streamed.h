@@ -1,6 +1,7 @@
-/* Reads what belongs to a streamed message (chat/streaming.h). Call these within a transaction. */
+/* Reads what belongs to a streamed message (chat/messages/streaming.h). Call these within a
+ * transaction. */
 #pragma once
-#include "chat/streaming.h"
+#include "chat/messages/streaming.h"
 #include "store/event_store.h"
 
 /* Appends the pieces of a message that the caller has read. Returns 0, or an error if one of them

@@ -1,4 +1,5 @@
-/* Finds what must be deleted next, and counts what a deletion would take (chat/deletions.h).
+/* Finds what must be deleted next, and counts what a deletion would take
+ * (chat/messages/deletions.h).
  *
  * Call these between event_reader_begin and event_reader_end, on any thread. They read all rooms,
  * but return no text.

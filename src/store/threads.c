@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/sorted.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 #include "store/read_all.h"
 
 static_assert((int)PINS_MAX <= (int)REPLIES_MAX, "struct message_numbers holds all pins");

@@ -4,7 +4,7 @@
  * error of the reader.
  */
 #pragma once
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 #include "store/event_store.h"
 
 struct message_numbers { /* in ascending order; event_reader_one reads the messages */

@@ -1,7 +1,7 @@
 #include "store/traces.h"
 
 #include "base/wire.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 
 static const char row_name[] = "erased";
 

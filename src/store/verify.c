@@ -7,8 +7,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "chat/all_accounts.h"
-#include "chat/changes.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/messages/changes.h"
 #include "store/event_store_internal.h"
 #include "store/times.h"
 #include "store/traces.h"

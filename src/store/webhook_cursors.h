@@ -11,7 +11,7 @@
  */
 #pragma once
 #include "base/buf.h"
-#include "chat/bots.h"
+#include "chat/accounts/bots.h"
 
 enum { WEBHOOK_CURSORS_MAX = 128, WEBHOOK_CURSORS_SIZE_MAX = 16 + 40 * WEBHOOK_CURSORS_MAX };
 

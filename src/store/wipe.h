@@ -1,9 +1,9 @@
 /* Overwrites what is left of erased texts in the event store's file.
  *
- * The store erases the text of a removed message from its tables at once. A cut (chat/deletions.h)
- * can delete millions, so the wipe erases those first, with the traces of erased people (traces.h).
- * It goes in the order of the history, which writes each page once, however many rooms share it.
- * The old bytes stay in places that LMDB does not clear:
+ * The store erases the text of a removed message from its tables at once. A cut
+ * (chat/messages/deletions.h) can delete millions, so the wipe erases those first, with the traces
+ * of erased people (traces.h). It goes in the order of the history, which writes each page once,
+ * however many rooms share it. The old bytes stay in places that LMDB does not clear:
  *
  *   buffers   LMDB writes pages from buffers that it reuses, so an old text can get into the unused
  *             part of a new page, much later

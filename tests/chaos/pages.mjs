@@ -100,7 +100,7 @@ function oracleRooms(events, name, from) {
 }
 
 /* Returns the event from which a visitor's mentions count. After a loss of markers, pages may have
- * begun more than once: see marker_of_start in src/chat/marker.h. */
+ * begun more than once: see marker_of_start in src/chat/messages/read_marker.h. */
 function startOf(all, tables) {
   const starts = tables.flatMap(table => [...table.keys()]).filter(key => key.endsWith('c2547e'))
     .map(key => Buffer.from(key, 'hex').readUIntLE(0, 5));

@@ -4,10 +4,10 @@
 
 #include "actions/codes.h"
 #include "base/duration.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/accounts/credentials.h"
 #include "chat/chat.h"
-#include "chat/credentials.h"
-#include "chat/deletions.h"
+#include "chat/messages/deletions.h"
 #include "fuzz.h"
 
 enum { COPY_MAX = 2 * 1024 * 1024 };

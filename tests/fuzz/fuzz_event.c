@@ -14,7 +14,7 @@
 #include "base/checksum.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/chat.h"
 #include "chat/markup/people.h"
 #include "chat/permissions.h"

@@ -1,6 +1,6 @@
 /* A pasted list yields only valid addresses, and no text can add a header to a mail. */
 #include "base/text.h"
-#include "chat/address_list.h"
+#include "chat/accounts/address_list.h"
 #include "fuzz.h"
 #include "mail/mail.h"
 

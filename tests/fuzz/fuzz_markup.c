@@ -5,10 +5,10 @@
  * A NUL ends the text. After it comes any list of mentions, as an imported history may have. */
 #include "base/limits.h"
 #include "base/text.h"
-#include "chat/poll.h"
+#include "chat/messages/poll.h"
 #include "fuzz.h"
 #include "linewise.h"
-#include "pages/markup.h"
+#include "pages/message/markup.h"
 #include "shown.h"
 
 enum { HTML_MAX = 4 * 1024 * 1024 };

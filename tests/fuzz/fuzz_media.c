@@ -1,5 +1,5 @@
 /* The first bytes of an uploaded file. */
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

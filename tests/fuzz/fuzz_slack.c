@@ -3,7 +3,7 @@
 
 #include "base/limits.h"
 #include "base/text.h"
-#include "chat/split.h"
+#include "chat/messages/split.h"
 #include "fuzz.h"
 #include "slack/foreign.h"
 #include "slack/message.h"

@@ -15,7 +15,7 @@
 #include "base/little_endian.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/bots.h"
+#include "chat/accounts/bots.h"
 #include "cluster/gossip/heartbeat.h"
 #include "cluster/members/join_token.h"
 #include "cluster/members/membership.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "chat/permissions.h"
-#include "chat/schedules.h"
+#include "chat/schedules/schedules.h"
 #include "declared.h"
 
 #define CLUSTER "0102030405060708"

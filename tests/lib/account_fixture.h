@@ -4,7 +4,7 @@
  *   act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
  */
 #pragma once
-#include "chat/credentials.h"
+#include "chat/accounts/credentials.h"
 #include "store_fixture.h"
 
 enum { OPERATOR, KARI, OLA, PER, LISA };

@@ -1,8 +1,8 @@
-/* Writes the list of bots of data format 2 (chat/bots.h), which the program only reads. */
+/* Writes the list of bots of data format 2 (chat/accounts/bots.h), which the program only reads. */
 #pragma once
 #include "base/checksum.h"
 #include "base/wire.h"
-#include "chat/bots.h"
+#include "chat/accounts/bots.h"
 
 static inline void bot_list_add(struct buf *out, const struct bot *bots, size_t count)
 {

@@ -1,6 +1,6 @@
 #include "chat_pages.h"
 
-#include "pages/sidebar.h"
+#include "pages/sidebar/sidebar.h"
 
 static void on_open(void *owner, struct live *live)
 {

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chat/schedules.h"
+#include "chat/schedules/schedules.h"
 
 enum { SHAPES = 6, WORD_LEN = 14 };
 

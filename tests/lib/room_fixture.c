@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "base/mem.h"
-#include "pages/room_shared.h"
+#include "pages/room/room_shared.h"
 #include "store/event_store.h"
 
 struct room_fixture fixture;

@@ -1,6 +1,6 @@
 /* Whether the Bloom filters of one text let a search through. */
 #pragma once
-#include "chat/search_bits.h"
+#include "chat/search/search_bits.h"
 
 static inline bool needs_are_met(const struct search_needs *needs, const uint64_t *words,
                                  uint64_t key)

@@ -1,9 +1,9 @@
 #include "store_copies.h"
 
 #include "base/json.h"
-#include "chat/all_accounts.h"
-#include "chat/all_rooms.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/event_json.h"
+#include "chat/rooms/all_rooms.h"
 #include "declared.h"
 #include "room_lookup.h"
 #include "store/read_all.h"

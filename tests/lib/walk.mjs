@@ -20,7 +20,7 @@ import { must } from './team.mjs';
 const read = (...parts) => fs.readFileSync(path.join(top, ...parts), 'utf8').replaceAll('\\\n', '');
 const source = folder =>
   fs
-    .readdirSync(path.join(top, folder))
+    .readdirSync(path.join(top, folder), { recursive: true })
     .filter(name => /\.[ch]$/.test(name))
     .map(name => read(folder, name))
     .join('\n');

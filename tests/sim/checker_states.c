@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "base/mem.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "declared.h"
 #include "store/read_all.h"
 

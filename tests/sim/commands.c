@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "chat/schedules.h"
+#include "chat/schedules/schedules.h"
 #include "checker_files.h"
 #include "cluster/replicate/forward.h"
 #include "simulation.h"

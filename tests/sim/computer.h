@@ -6,8 +6,8 @@
 #pragma once
 #include "checker.h"
 #include "cluster/files/files.h"
-#include "cluster/health/healing.h"
 #include "cluster/node.h"
+#include "cluster/recovery/healing.h"
 #include "directory.h"
 #include "file_disk.h"
 #include "network.h"

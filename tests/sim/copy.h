@@ -12,7 +12,7 @@ static struct computer *copy; /* that computer */
 
 static inline bool members_are_written(void)
 {
-    return copy->node->history.written_ms != 0 && copy->node->history.write == NULL;
+    return copy->node->progress.written_ms != 0 && copy->node->progress.write == NULL;
 }
 
 /* This also changes what the copy will remember of the others. */

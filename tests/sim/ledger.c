@@ -353,7 +353,7 @@ static void follow_lapse(const struct computer *computer, const struct raft *raf
     if (raft->commit_index > lapse->committed && !computer->is_clone) lapse->is_open = false;
     if (!lapse->is_open) return;
     follow_warning(computer, lapse);
-    if (computer->node->rollback.file.booted_ms != 0 && has_vouchers(computer))
+    if (computer->node->doubt.file.booted_ms != 0 && has_vouchers(computer))
         lapse->is_vouched = true;
     if (has_waited(simulation, lapse)) return;
     if (lapse->began_ms == 0) {
@@ -751,7 +751,7 @@ static bool has_reason_to_wait(const struct computer *computer)
     uint64_t running_ms =
         simulation->schedule.now_ms - simulation->ledger->machines[computer->place].started_ms;
     return running_ms < simulation->boot_wait_ms || computer->has_moved ||
-           computer->node->rollback.is_copied || !has_vouchers(computer) ||
+           computer->node->doubt.is_copied || !has_vouchers(computer) ||
            has_met_lost_witness(computer);
 }
 

@@ -1,8 +1,8 @@
 /* Events as the checker compares them, and what a node has made of them. */
 #include <string.h>
 
-#include "chat/changes.h"
-#include "chat/room.h"
+#include "chat/messages/changes.h"
+#include "chat/rooms/room.h"
 #include "store/read_all.h"
 #include "users_inside.h"
 

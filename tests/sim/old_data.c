@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "bot_list.h"
-#include "cluster/formats.h"
+#include "cluster/upgrade/formats.h"
 
 static bool is_committed;
 

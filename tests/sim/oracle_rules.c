@@ -1,5 +1,5 @@
 /* What a message is to a person, by the oracle's rules. */
-#include "chat/marker.h"
+#include "chat/messages/read_marker.h"
 #include "oracle.h"
 
 struct question { /* one person and one message */

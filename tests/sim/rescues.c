@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/mem.h"
-#include "chat/topics.h"
+#include "chat/rescue/overruling.h"
 #include "cluster/node_state.h"
 #include "data_faults.h"
 #include "dates.h"
@@ -72,7 +72,7 @@ static void note(struct rescues *rescues, const struct event *event, bool is_owe
         command_id_own(&added->own_id, &event->id, &event->sender_id, event->room);
     if (event->kind == EVENT_MESSAGE_REMOVED)
         (void)slice_to_bytes(event->body, &added->removed, sizeof added->removed);
-    if (event->kind == EVENT_PURGE_BEGAN) added->purged = topic_of(event, 0).who;
+    if (event->kind == EVENT_PURGE_BEGAN) added->purged = target_of(event, 0).who;
 }
 
 void rescues_event(const struct computer *computer, const struct event *event)

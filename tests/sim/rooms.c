@@ -5,9 +5,9 @@
  */
 #include <stdio.h>
 
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/permissions.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 #include "users_inside.h"
 
 enum { OUTSIDER_PERCENT = 15 }; /* of clients who were never in a room try it anyway */

@@ -27,14 +27,14 @@ static void a_copy_does_not_vote_after_a_restart_either(void **state)
     nodes_stop(2);
     WAIT_FOR(nodes_leader() == NULL);
     nodes_start(0);
-    assert_true(copy->node->rollback.is_copied);
+    assert_true(copy->node->doubt.is_copied);
     WAIT_FOR(members_are_written());
     nodes_stop(0);
     nodes_start(0);
-    assert_true(copy->node->rollback.is_copied);
+    assert_true(copy->node->doubt.is_copied);
     nodes_start(2);
     WAIT_FOR(nodes_are_ready());
-    WAIT_FOR(!copy->node->rollback.is_copied);
+    WAIT_FOR(!copy->node->doubt.is_copied);
 }
 
 static void without_healing_go_on_ends_the_wait(void **state)
@@ -116,7 +116,7 @@ static void a_copy_helps_to_elect_only_the_newest_log(void **state)
         computer_kill(&cluster.computers[witness], false);
         computer_put_back(copy);
         nodes_start(copy->place);
-        assert_true(copy->node->rollback.is_copied);
+        assert_true(copy->node->doubt.is_copied);
         nodes_start(away);
         simulation_run(&cluster, 5000 + 131 * round);
         nodes_start(witness);

@@ -151,7 +151,7 @@ static void hide_witness(uint32_t boot_wait_ms, bool is_warned, unsigned for_ms)
     nodes_take_image(copy->place);
     if (is_warned) write_some(1);
     simulation_run(&cluster, 1000);
-    node_history_rewrite(away->node); /* by the usual time, it would also recall a later pulse */
+    node_progress_rewrite(away->node); /* by the usual time, it would also recall a later pulse */
     simulation_run(&cluster, 1000);
     nodes_stop(away->place);
     write_some(1);

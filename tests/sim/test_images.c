@@ -487,7 +487,7 @@ static void a_repair_without_a_leader_is_reported_as_a_wait(void **state)
         simulation_run(&cluster, 1000);
         if (cause == HEALING_OLD) nodes_boot_image(copy->place);
         if (cause == HEALING_EMPTY) nodes_boot_empty(copy->place);
-        WAIT_FOR(cause == HEALING_OLD ? copy->node->rollback.has_heard
+        WAIT_FOR(cause == HEALING_OLD ? copy->node->doubt.has_heard
                                       : copy->dir.rejoin.step == REJOIN_FETCHES);
         simulation_isolate(&cluster, copy->place, true);
         simulation_run(&cluster, 10 * 1000);

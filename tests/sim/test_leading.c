@@ -25,9 +25,9 @@ static void with_a_gap_a_node_leads_only_if_nobody_else_can(void **state)
     assert_true(cluster.schedule.now_ms - since_ms > 4 * ELECTION_MS);
     simulation_run(&cluster, ELECTION_MS);
     struct guard *guard = &cluster.computers[simulation_leader(&cluster)].node->guard;
-    assert_false(guard->picture.takes_commands);
+    assert_false(guard->view.takes_commands);
     guard_gap(guard, false, 0);
-    assert_true(guard->picture.takes_commands);
+    assert_true(guard->view.takes_commands);
 }
 
 /* ---- random timeouts ---- */

@@ -462,7 +462,7 @@ static void an_image_from_before_raft_began_waits_after_a_boot(void **state)
         nodes_start(away);
         simulation_run(&cluster, CHANCE_MS);
         assert_null(nodes_leader());
-        assert_true(cluster.computers[place].node->rollback.file.booted_ms != 0);
+        assert_true(cluster.computers[place].node->doubt.file.booted_ms != 0);
         nodes_start(head);
         nodes_reach(1);
     }

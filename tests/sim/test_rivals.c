@@ -1,4 +1,4 @@
-/* Two clusters with the same history, after `livetea recover` or `restore` (node_rivals.h). */
+/* Two clusters with the same history, after `livetea recover` or `restore` (node_split_brain.h). */
 #include <stdio.h>
 
 #include "cluster/health/quorum.h"

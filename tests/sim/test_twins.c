@@ -1,4 +1,4 @@
-/* Copies with their original's address, and nodes that only look like one (node_copies.h). */
+/* Copies with their original's address, and nodes that only look like one (node_clones.h). */
 #include <stdio.h>
 
 #include "nodes.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "base/wire.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "old_data.h"
 
 enum { NODES = 3, BOTS = 3, SHORT_LOG = 32 };
@@ -173,7 +173,7 @@ static unsigned lose_unheard_member(void)
     simulation_run(&cluster, 1000); /* its last heartbeats arrive */
     for (unsigned i = 0; i < NODES; i++) {
         if (i == lost) continue;
-        struct peer_progress *progress = &cluster.computers[i].node->history.progress;
+        struct peer_progress *progress = &cluster.computers[i].node->progress.peers;
         for (size_t k = 0; k < progress->count; k++)
             if (progress->entries[k].id == id) progress->entries[k].formats_max = 0;
     }

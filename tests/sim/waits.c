@@ -21,7 +21,7 @@ const char *waits_words(enum wait_kind kind)
 static bool is_overdue(const struct node *node)
 {
     size_t voters = 1, up = 1, awaited = 0;
-    uint64_t booted_ms = node->rollback.file.booted_ms;
+    uint64_t booted_ms = node->doubt.file.booted_ms;
     if (booted_ms == 0 || clock_ms() < booted_ms + node->options.boot_wait_ms + CONNECTED_MS)
         return false;
     for (size_t i = 0; i < node->heartbeats.count; i++) {
@@ -39,7 +39,7 @@ static bool is_overdue(const struct node *node)
 static enum wait_kind kind_of(const struct node *node)
 {
     enum wait_kind kind = WAIT_OTHER;
-    const char *address = node->rollback.file.address;
+    const char *address = node->doubt.file.address;
     if (address[0] != '\0' && strcmp(address, node->options.advertise) != 0) return WAIT_MOVED;
     for (size_t i = 0; i < node->pulses.count; i++) {
         const struct peer_pulse *peer = &node->pulses.peers[i];

@@ -1,7 +1,7 @@
 /* Compares the cached counts in the table of accounts with a scan of all accounts. */
 #include "account_fixture.h"
-#include "chat/all_accounts.h"
-#include "chat/look_counts.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/accounts/lookalike_counts.h"
 #include "chat/markup/groups.h"
 #include "store_copies.h"
 
@@ -159,11 +159,11 @@ static void counts_survive_growth_and_churn(void **state)
     for (unsigned step = 0; step < 20 * LOOKS; step++) {
         unsigned look = 1 + below(LOOKS);
         bool removes = expected[look] > 0 && below(3) > 0;
-        (removes ? look_counts_remove : look_counts_add)(&counts, look);
+        (removes ? lookalike_counts_remove : lookalike_counts_add)(&counts, look);
         expected[look] = removes ? expected[look] - 1 : expected[look] + 1;
     }
     for (unsigned look = 0; look <= LOOKS; look++)
-        assert_int_equal(look_counts_get(counts, look), expected[look]);
+        assert_int_equal(lookalike_counts_get(counts, look), expected[look]);
     shared_unref(counts);
 }
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 
 #include "account_fixture.h"
-#include "chat/account_rules.h"
-#include "chat/all_accounts.h"
-#include "chat/all_rooms.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/rooms/all_rooms.h"
 #include "projections/audit.h"
 #include "projections/replay.h"
 #include "store/read_all.h"

@@ -2,8 +2,8 @@
 #include <inttypes.h>
 
 #include "account_fixture.h"
-#include "chat/account_rules.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/all_accounts.h"
 #include "declared.h"
 
 #define EXPECT(rejection, ...)                                          \

@@ -3,8 +3,8 @@
 
 #include "base/json.h"
 #include "bot_list.h"
-#include "chat/account_rules.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/event_json.h"
 #include "damaged_store.h"
 

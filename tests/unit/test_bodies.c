@@ -9,9 +9,9 @@
 
 #include "base/json.h"
 #include "base/limits.h"
-#include "chat/stand_ins.h"
-#include "pages/bodies.h"
-#include "pages/room_shared.h"
+#include "chat/messages/fallback_names.h"
+#include "pages/message/body_cache.h"
+#include "pages/room/room_shared.h"
 
 enum { SCRATCH_MAX = 64 * 1024 };
 
@@ -55,13 +55,13 @@ static struct shared *new_overview(void)
 }
 
 /* Shows the newest message of the tail. */
-static void assert_shows(struct bodies *bodies, const char *expected)
+static void assert_shows(struct body_cache *bodies, const char *expected)
 {
     struct buf scratch;
     const struct recent_messages *recent = bodies->recent;
     buf_init(&scratch, SCRATCH_MAX);
     struct shared *markup =
-        bodies_get(bodies, &recent_at(recent, recent->count - 1)->event, true, &scratch);
+        body_cache_get(bodies, &recent_at(recent, recent->count - 1)->event, true, &scratch);
     struct slice html = shared_slice(markup);
     if (memmem(html.at, html.len, expected, strlen(expected)) == NULL)
         fail_msg("'%s' is not in %.*s", expected, (int)html.len, html.at);
@@ -74,7 +74,7 @@ static void people_who_wrote_here_or_are_online_can_be_mentioned(void **state)
     (void)state;
     struct recent_messages recent;
     struct shared *overview = new_overview();
-    struct bodies bodies = {.recent = &recent};
+    struct body_cache bodies = {.recent = &recent};
     recent_init(&recent);
     say(&recent, "Kari", "@Dr. Ana?");
     assert_shows(&bodies, ">@Dr</span>. Ana?");
@@ -88,7 +88,7 @@ static void people_who_wrote_here_or_are_online_can_be_mentioned(void **state)
     assert_shows(&bodies, ">@Ola Nordmann</span> ");
     assert_shows(&bodies, ">@Ines Vik</span> "); /* in another room */
     assert_shows(&bodies, "href=\"/ops\"");
-    bodies_close(&bodies);
+    body_cache_close(&bodies);
     recent_close(&recent);
     shared_unref(overview);
 }
@@ -98,7 +98,7 @@ static void older_messages_mention_people_of_their_time(void **state)
 {
     (void)state;
     struct recent_messages recent;
-    struct bodies bodies = {.recent = &recent};
+    struct body_cache bodies = {.recent = &recent};
     struct message older[] = {message_of(2, "Dr. Ana", "hi"), message_of(1, "Maja", "@Dr. Ana?")};
     struct shared_options options = {.room = slice_of("lobby"), .bodies = &bodies};
     recent_init(&recent);
@@ -131,17 +131,17 @@ static void a_message_shows_its_newest_text_and_reactions(void **state)
 {
     (void)state;
     struct recent_messages recent;
-    struct bodies bodies = {.recent = &recent};
+    struct body_cache bodies = {.recent = &recent};
     recent_init(&recent);
     say(&recent, "Kari", "tea at tree");
     change(&recent, EVENT_MESSAGE_EDITED, 1, "tea at *three*");
     change(&recent, EVENT_REACTION_CHANGED, 1, "+\xf0\x9f\x8d\xb5");
     assert_shows(&bodies, "tea at <em>three</em> <time class=\"edited\" datetime=\"2026-11-25T");
     assert_shows(&bodies, "\xf0\x9f\x8d\xb5 1</button>");
-    bodies_forget(&bodies, &recent_at(&recent, 0)->event);
+    body_cache_forget(&bodies, &recent_at(&recent, 0)->event);
     change(&recent, EVENT_MESSAGE_REMOVED, 1, "");
     assert_shows(&bodies, "This message was removed.");
-    bodies_close(&bodies);
+    body_cache_close(&bodies);
     recent_close(&recent);
 }
 
@@ -149,7 +149,7 @@ static void a_reply_quotes_what_its_message_says_now(void **state)
 {
     (void)state;
     struct recent_messages recent;
-    struct bodies bodies = {.recent = &recent};
+    struct body_cache bodies = {.recent = &recent};
     recent_init(&recent);
     say(&recent, "Kari", "**who** has <the> key?");
     struct message reply = message_of(2, "Ola", "I do");
@@ -161,10 +161,10 @@ static void a_reply_quotes_what_its_message_says_now(void **state)
     assert_shows(&bodies, "href=\"/lobby/1\"");
     assert_shows(&bodies, "<b>Kari</b> who has &lt;the&gt; key?</a>I do");
     change(&recent, EVENT_MESSAGE_REMOVED, 1, "");
-    bodies_forget(&bodies, &reply.event);
+    body_cache_forget(&bodies, &reply.event);
     assert_shows(&bodies, "<i>a removed message</i></a>I do");
     shared_unref(reply.bytes);
-    bodies_close(&bodies);
+    body_cache_close(&bodies);
     recent_close(&recent);
 }
 
@@ -172,19 +172,19 @@ static void only_the_words_of_the_program_are_translated(void **state)
 {
     (void)state;
     struct recent_messages recent;
-    struct bodies bodies = {.recent = &recent};
+    struct body_cache bodies = {.recent = &recent};
     assert_true(language_find(slice_of("en-XA"), &bodies.language));
-    assert_true(slice_contains(shown_name(stand_in(STAND_IN_FORMER), bodies.language), "⟦"));
+    assert_true(slice_contains(shown_name(fallback_name(FALLBACK_FORMER), bodies.language), "⟦"));
     recent_init(&recent);
     say(&recent, "Former member", "Today");
     LOCAL_BUF(scratch, SCRATCH_MAX);
-    struct shared *html = bodies_get(&bodies, &recent_at(&recent, 0)->event, false, &scratch);
+    struct shared *html = body_cache_get(&bodies, &recent_at(&recent, 0)->event, false, &scratch);
     assert_true(slice_is(shared_slice(html), "<b class=sr>Former member: </b>Today"));
     shared_unref(html);
     change(&recent, EVENT_MESSAGE_REMOVED, 1, "");
-    bodies_forget(&bodies, &recent_at(&recent, 0)->event);
+    body_cache_forget(&bodies, &recent_at(&recent, 0)->event);
     assert_shows(&bodies, "<i class=\"gone\">⟦");
-    bodies_close(&bodies);
+    body_cache_close(&bodies);
     recent_close(&recent);
 }
 
@@ -200,7 +200,7 @@ static struct shared *html_with_files(struct slice room, struct slice text,
         file_list_add(&list, &files[i]);
     struct event event = {
         .number = UINT64_MAX, .room = room, .body = text, .files = buf_slice(&list)};
-    struct shared *html = bodies_get(NULL, &event, true, &scratch);
+    struct shared *html = body_cache_get(NULL, &event, true, &scratch);
     buf_close(&list);
     buf_close(&scratch);
     return html;

@@ -9,7 +9,7 @@
 #include "base/checksum.h"
 #include "base/little_endian.h"
 #include "bot_list.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 
 static void make_two(struct buf *list)
 {

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "chat/room.h"
-#include "chat/streaming.h"
+#include "chat/messages/streaming.h"
+#include "chat/rooms/room.h"
 #include "projections/lines.h"
 #include "projections/replay.h"
 #include "room_lookup.h"

@@ -4,8 +4,8 @@
 
 #include "account_fixture.h"
 #include "base/mem.h"
-#include "chat/all_accounts.h"
-#include "chat/all_rooms.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/rooms/all_rooms.h"
 #include "offline/bin.h"
 #include "room_lookup.h"
 #include "store/sweep.h"

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "chat/file_tokens.h"
+#include "chat/files/file_tokens.h"
 
 static const struct token_keys keys = {.secrets = {SLICE("a secret")}};
 static const struct token_keys other_keys = {.secrets = {SLICE("another")}};

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/formats.h"
+#include "cluster/upgrade/formats.h"
 
 static void a_switch_says_which_format(void **state)
 {

@@ -14,8 +14,8 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "bot_list.h"
-#include "cluster/formats.h"
 #include "cluster/raft/fsm.h"
+#include "cluster/upgrade/formats.h"
 #include "promise.h"
 
 enum { HISTORY = 40, TOLD_MAX = 4096 };

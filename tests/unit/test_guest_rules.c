@@ -1,7 +1,7 @@
 /* The rules that keep guests in, as the leader and chat_apply check them. */
 #include "account_fixture.h"
-#include "chat/account_rules.h"
-#include "chat/room_rules.h"
+#include "chat/accounts/account_rules.h"
+#include "chat/rooms/room_rules.h"
 
 #define EXPECT(rejection, by, kind, subject, body) \
     assert_int_equal(act(fixture, by, kind, subject, body), rejection)

@@ -4,7 +4,7 @@
 
 #include <cmocka.h>
 
-#include "chat/address_list.h"
+#include "chat/accounts/address_list.h"
 #include "mail/mail.h"
 
 /* Uses `text` as the sender's name, the subject and the body. */

@@ -1,6 +1,6 @@
 /* Tests the rules for managing a room and removing its guests, on the leader and in chat_apply. */
 #include "account_fixture.h"
-#include "chat/room_rules.h"
+#include "chat/rooms/room_rules.h"
 
 #define EXPECT(rejection, room, by, kind, body) \
     assert_int_equal(act_in(fixture, room, by, kind, body), rejection)

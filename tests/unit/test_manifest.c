@@ -10,7 +10,7 @@
 #include "base/checksum.h"
 #include "base/little_endian.h"
 #include "bot_list.h"
-#include "chat/bots.h"
+#include "chat/accounts/bots.h"
 #include "chat/data_formats.h"
 #include "cluster/raft/manifest.h"
 #include "promise.h"

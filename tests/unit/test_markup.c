@@ -8,8 +8,8 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/text.h"
-#include "pages/forwards.h"
-#include "pages/markup.h"
+#include "pages/message/forwards.h"
+#include "pages/message/markup.h"
 #include "shown.h"
 
 enum { HTML_MAX = 1024 * 1024 };

@@ -15,7 +15,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "faulty_memory.h"
-#include "pages/markup.h"
+#include "pages/message/markup.h"
 #include "scratch.h"
 #include "store/event_store.h"
 #include "web/ws.h"

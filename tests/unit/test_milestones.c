@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "chat/account.h"
-#include "chat/bot_rooms.h"
+#include "chat/accounts/account.h"
+#include "chat/rooms/bot_rooms.h"
 #include "node/domain/bot_scan.h"
 
 enum { SEEDS = 1500, EVENTS = 120, NAMES = 3, KEYS = NAMES + 2, BOTS = 2, SENDERS = BOTS + 1 };

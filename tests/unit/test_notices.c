@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "pages/notices.h"
 #include "pages/say.h"
+#include "pages/sidebar/notices.h"
 
 static struct {
     struct page_host host;

@@ -1,6 +1,6 @@
 /* What pages show beside the messages: rooms, people, who types and what is unread. */
 #include "page_fixture.h"
-#include "pages/badges.h"
+#include "pages/sidebar/badges.h"
 
 static void unread_messages_elsewhere_are_counted_in_style_and_title(void **state)
 {

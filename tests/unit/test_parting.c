@@ -1,7 +1,7 @@
 /* Conversations of guests who share no room: whom they show, and what the aggregate accepts. */
 #include "account_fixture.h"
-#include "chat/parting.h"
 #include "chat/permissions.h"
+#include "chat/rooms/guest_isolation.h"
 
 enum { ANN = LISA + 1, BOB, CORA };
 enum { PAIR = 1u << ANN | 1u << BOB, TRIO = PAIR | 1u << CORA, WITH_OLA = PAIR | 1u << OLA };
@@ -21,7 +21,7 @@ static bool is_open(struct fixture *fixture, unsigned person, unsigned people)
     const struct account *account = account_of_person(&fixture->chat, person);
     struct room_id room = room_id_of(slice_from(direct_key(people)));
     assert_true(reader_sees_id(account, &room, true));
-    return !parting_closes(account, &room);
+    return !guest_isolation_closes(account, &room);
 }
 
 static bool ann_sees_bob(struct fixture *fixture)

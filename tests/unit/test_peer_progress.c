@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cluster/members/peer_progress.h"
+#include "cluster/recovery/peer_progress.h"
 
 static const uint8_t cluster[16] = {1, 2, 3}, other_cluster[16] = {1, 2, 4};
 static const struct file_identity file = {.inode = 17, .born_ns = 99};

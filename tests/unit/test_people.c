@@ -9,9 +9,9 @@
 
 #include "base/little_endian.h"
 #include "base/mem.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/markup/people.h"
-#include "pages/markup.h"
+#include "pages/message/markup.h"
 
 enum { NAMED_AT = 10 }; /* the number of the event that gave everybody their login and name */
 

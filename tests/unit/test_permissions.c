@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "chat/body.h"
-#include "chat/room_access.h"
+#include "chat/rooms/room_access.h"
 
 /* The operator may send everything. */
 static void each_kind_has_its_senders(void **state)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "chat/poll.h"
+#include "chat/messages/poll.h"
 #include "store/about.h"
 #include "store/read_all.h"
 #include "store_fixture.h"

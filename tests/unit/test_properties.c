@@ -3,7 +3,7 @@
 
 #include "account_fixture.h"
 #include "base/file.h"
-#include "chat/items.h"
+#include "chat/accounts/items.h"
 #include "declared.h"
 #include "store/read_all.h"
 #include "store/wipe.h"

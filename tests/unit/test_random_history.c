@@ -5,8 +5,8 @@
 #include <inttypes.h>
 
 #include "account_fixture.h"
-#include "chat/all_accounts.h"
-#include "chat/schedules.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/schedules/schedules.h"
 #include "declared.h"
 #include "store_copies.h"
 

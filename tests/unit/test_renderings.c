@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/room_shared.h"
+#include "pages/room/room_shared.h"
 #include "promise.h"
 #include "room_fixture.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 
 #include "account_fixture.h"
-#include "chat/poll.h"
-#include "chat/rescue.h"
-#include "chat/rescue_kinds.h"
-#include "chat/schedules.h"
+#include "chat/messages/poll.h"
+#include "chat/rescue/rescue.h"
+#include "chat/rescue/rescue_kinds.h"
+#include "chat/schedules/schedules.h"
 #include "store/read_all.h"
 
 #define ONLY(person)        people_body(1u << (person))

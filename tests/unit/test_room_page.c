@@ -1,6 +1,6 @@
 /* A room's page: its messages, its form and its history. */
 #include "page_fixture.h"
-#include "pages/sidebar.h"
+#include "pages/sidebar/sidebar.h"
 
 static void a_message_is_sent_to_all_as_one_item(void **state)
 {

@@ -2,9 +2,9 @@
 #include <stdio.h>
 
 #include "account_fixture.h"
-#include "chat/all_rooms.h"
-#include "chat/room_access.h"
-#include "chat/room_rules.h"
+#include "chat/rooms/all_rooms.h"
+#include "chat/rooms/room_access.h"
+#include "chat/rooms/room_rules.h"
 
 #define EXPECT(rejection, room, by, kind, body)                                     \
     assert_string_equal(chat_rejection_code(act_in(fixture, room, by, kind, body)), \

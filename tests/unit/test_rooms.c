@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "pages/room_shared.h"
+#include "pages/room/room_shared.h"
 #include "promise.h"
 #include "room_fixture.h"
 

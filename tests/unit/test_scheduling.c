@@ -1,9 +1,9 @@
-/* Scheduled messages without a node: the actions plan their commands, and errands send them. */
+/* Scheduled messages without a node: the actions plan their commands, and jobs send them. */
 #include "account_fixture.h"
 #include "actions/actions.h"
 #include "base/clock.h"
 #include "base/zones.h"
-#include "chat/errand.h"
+#include "chat/schedules/send_job.h"
 #include "config/config.h"
 #include "store_copies.h"
 
@@ -98,23 +98,23 @@ static const char *use_on_last(struct fixture *fixture, const struct action *act
     return use(fixture, action, body_of("id=%llu&key=%s", (unsigned long long)id, key));
 }
 
-/* Runs all errands of OLA. Returns the number of messages that they send to "tea". */
-static unsigned run_errands(struct fixture *fixture)
+/* Runs all jobs of OLA. Returns the number of messages that they send to "tea". */
+static unsigned run_send_jobs(struct fixture *fixture)
 {
-    struct errand errand;
+    struct send_job job;
     unsigned count = 0;
     for (;;) {
-        struct errand_view view = {directory_now(fixture), fixture->chat.catalog, zones,
-                                   is_date_unconfirmed};
-        if (!errand_begin(&errand, &view, account_of_person(&fixture->chat, OLA))) return count;
-        while (errand.step != ERRAND_DONE) {
+        struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones,
+                                     is_date_unconfirmed};
+        if (!send_job_begin(&job, &view, account_of_person(&fixture->chat, OLA))) return count;
+        while (job.step != SEND_JOB_DONE) {
             LOCAL_BUF(text, CHAT_TEXT_MAX);
-            bool is_message = errand.step == ERRAND_MESSAGE;
+            bool is_message = job.step == SEND_JOB_MESSAGE;
             if (is_message) buf_add(&text, slice_of("hello"));
             enum chat_rejection rejection = send_as_leader(
-                fixture, errand_command(&errand, account_of_person(&fixture->chat, OLA), &text));
+                fixture, send_job_command(&job, account_of_person(&fixture->chat, OLA), &text));
             count += is_message && rejection == CHAT_ACCEPTED;
-            errand_advance(&errand, rejection, fixture->count);
+            send_job_advance(&job, rejection, fixture->count);
         }
     }
 }
@@ -133,11 +133,11 @@ static void a_weekday_message_keeps_its_local_time(void **state)
             body_of("%s&due=%s&time_zone=%s", IN_TEA WEEKDAYS, changes[i].friday, changes[i].zone);
         assert_string_equal(use(fixture, &action_schedule, form), "");
         team_ms = time_of(changes[i].friday);
-        assert_int_equal(run_errands(fixture), 1);
+        assert_int_equal(run_send_jobs(fixture), 1);
         team_ms = time_of(changes[i].monday) - 1;
-        assert_int_equal(run_errands(fixture), 0);
+        assert_int_equal(run_send_jobs(fixture), 0);
         team_ms++;
-        assert_int_equal(run_errands(fixture), 1);
+        assert_int_equal(run_send_jobs(fixture), 1);
         assert_string_equal(use_on_last(fixture, &action_schedule_cancel, ""), "");
     }
 }
@@ -145,14 +145,14 @@ static void a_weekday_message_keeps_its_local_time(void **state)
 static void a_cancellation_and_its_message_exclude_each_other(void **state)
 {
     struct fixture *fixture = begin(state, "2027-03-01T09:00:00Z");
-    struct errand errand;
+    struct send_job job;
     LOCAL_BUF(text, CHAT_TEXT_MAX);
     buf_add(&text, slice_of("hello"));
     use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
     const struct account *ola = account_of_person(&fixture->chat, OLA);
-    struct errand_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
-    assert_true(errand_begin(&errand, &view, ola));
-    struct command message = errand_command(&errand, ola, &text);
+    struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
+    assert_true(send_job_begin(&job, &view, ola));
+    struct command message = send_job_command(&job, ola, &text);
     assert_string_equal(use_on_last(fixture, &action_schedule_cancel, ""), "");
     assert_int_equal(send_as_leader(fixture, message), CHAT_ID_USED);
 }
@@ -164,13 +164,13 @@ static void send_now_keeps_a_repeat_and_ignores_the_date(void **state)
     is_date_unconfirmed = true;
     for (unsigned repeats = 0; repeats < 2; repeats++) {
         assert_string_equal(use_on_last(fixture, &action_schedule_now, "click"), "");
-        assert_int_equal(run_errands(fixture), repeats == 0);
+        assert_int_equal(run_send_jobs(fixture), repeats == 0);
     }
     team_ms = time_of("2027-03-01T09:00:00Z");
     assert_int_equal(listed(fixture)->due_ms, team_ms);
-    assert_int_equal(run_errands(fixture), 0);
+    assert_int_equal(run_send_jobs(fixture), 0);
     is_date_unconfirmed = false;
-    assert_int_equal(run_errands(fixture), 1);
+    assert_int_equal(run_send_jobs(fixture), 1);
 }
 
 static void a_lapsed_role_does_not_mention_all_later(void **state)
@@ -194,7 +194,7 @@ static void a_repeated_form_schedules_once(void **state)
     for (unsigned i = 0; i < 2; i++)
         assert_string_equal(use(fixture, &action_schedule, form), "");
     team_ms = time_of("2027-03-01T09:30:00Z");
-    assert_int_equal(run_errands(fixture), 1);
+    assert_int_equal(run_send_jobs(fixture), 1);
     assert_string_equal(use(fixture, &action_schedule, form), "");
     assert_null(listed(fixture));
 }
@@ -212,7 +212,7 @@ static void a_paused_schedule_goes_on_when_it_is_confirmed(void **state)
     id = single;
     assert_string_equal(use_on_last(fixture, &action_schedule_resume, ""), "invalid_due");
     assert_string_equal(use_on_last(fixture, &action_schedule_now, ""), "");
-    assert_int_equal(run_errands(fixture), 1);
+    assert_int_equal(run_send_jobs(fixture), 1);
 }
 
 /* A rescue brings back a repeat with its first time, and also the message of that time. A backup
@@ -222,19 +222,19 @@ static void a_paused_schedule_can_be_changed_although_its_time_was_sent(void **s
     const struct action *const actions[] = {&action_schedule_resume, &action_schedule_cancel};
     struct fixture *fixture = begin(state, "2027-03-01T09:00:00Z");
     for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
-        struct errand errand;
+        struct send_job job;
         LOCAL_BUF(text, CHAT_TEXT_MAX);
         buf_add(&text, slice_of("hello"));
         is_restored = false;
         use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
         const struct account *ola = account_of_person(&fixture->chat, OLA);
-        struct errand_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
-        assert_true(errand_begin(&errand, &view, ola));
-        assert_int_equal(send_as_leader(fixture, errand_command(&errand, ola, &text)),
+        struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
+        assert_true(send_job_begin(&job, &view, ola));
+        assert_int_equal(send_as_leader(fixture, send_job_command(&job, ola, &text)),
                          CHAT_ACCEPTED);
         is_restored = true;
         assert_string_equal(use_on_last(fixture, actions[i], ""), "");
-        assert_int_equal(run_errands(fixture), 0);
+        assert_int_equal(run_send_jobs(fixture), 0);
         if (listed(fixture) != NULL) use_on_last(fixture, &action_schedule_cancel, "");
     }
     assert_null(listed(fixture));
@@ -246,7 +246,7 @@ static void other_rules_for_a_zone_do_not_double_a_day(void **state)
     struct fixture *fixture = begin(state, "2027-03-01T08:00:00Z");
     use(fixture, &action_schedule,
         IN_TEA WEEKDAYS "&due=2027-03-01T08:00:00Z&time_zone=UTC&minute=540");
-    assert_int_equal(run_errands(fixture), 1);
+    assert_int_equal(run_send_jobs(fixture), 1);
     assert_int_equal(listed(fixture)->due_ms, time_of("2027-03-02T09:00:00Z"));
 }
 
@@ -255,13 +255,13 @@ static void a_repeat_returns_from_a_wrong_date(void **state)
     struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
     use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
     team_ms = time_of("2031-01-01T12:00:00Z");
-    run_errands(fixture);
+    run_send_jobs(fixture);
     team_ms = time_of("2031-01-02T09:00:00Z");
-    assert_int_equal(run_errands(fixture), 1);
+    assert_int_equal(run_send_jobs(fixture), 1);
     team_ms = time_of("2027-03-03T06:00:00Z");
     must_act(fixture, OPERATOR, EVENT_TIME_SET_BACK, OPERATOR,
              body_of("%lld", (long long)time_of("2027-03-01T06:00:00Z")));
-    assert_int_equal(run_errands(fixture), 0);
+    assert_int_equal(run_send_jobs(fixture), 0);
     assert_int_equal(listed(fixture)->due_ms, time_of("2027-03-03T09:00:00Z"));
 }
 

@@ -9,7 +9,7 @@
 
 #include "base/emoji_list.h"
 #include "base/text.h"
-#include "pages/markup.h"
+#include "pages/message/markup.h"
 #include "slack/colour.h"
 #include "slack/emoji.h"
 #include "slack/message.h"

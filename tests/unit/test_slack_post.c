@@ -8,7 +8,7 @@
 
 #include "api/files/upload_bytes.h"
 #include "api/slack/post.h"
-#include "chat/files.h"
+#include "chat/files/files.h"
 #include "node/worker/background.h"
 #include "node/worker/submit.h"
 #include "node/worker/web_thread.h"

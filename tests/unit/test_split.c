@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "chat/split.h"
+#include "chat/messages/split.h"
 
 enum { MAX = 32 };
 

@@ -1,10 +1,10 @@
 /* A room's switches: how they are kept, who may post announcements, and whom a group reaches. */
 #include "account_fixture.h"
 #include "base/little_endian.h"
-#include "chat/all_rooms.h"
 #include "chat/markup/groups.h"
 #include "chat/markup/people.h"
-#include "chat/room_rules.h"
+#include "chat/rooms/all_rooms.h"
+#include "chat/rooms/room_rules.h"
 
 #define ONLY(person) people_body(1u << (person))
 

@@ -79,9 +79,10 @@ static void a_request_waits_for_all_events(void **state)
 
 static void a_live_page_waits_only_for_its_commands(void **state)
 {
-    const struct deed deed = {.action = &action_open_direct, .target = slice_of("@kari")};
+    const struct action_request request = {.action = &action_open_direct,
+                                           .target = slice_of("@kari")};
     begin(*state);
-    tasks_run(&thread, &ola.principal, &deed, on_done, NULL);
+    tasks_run(&thread, &ola.principal, &request, on_done, NULL);
     end(1);
     assert_int_equal(barriers, 0);
 }

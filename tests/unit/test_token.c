@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "chat/token.h"
+#include "chat/accounts/token.h"
 
 enum { NOW_S = 1764000000, DAY_S = 24 * 3600 };
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "chat/data_formats.h"
-#include "cluster/members/upgrade.h"
+#include "cluster/upgrade/upgrade.h"
 
 static const int64_t day = 86400000, now = 1800000000000;
 

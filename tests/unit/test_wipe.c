@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/buf.h"
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
 #include "store/event_store_internal.h"
 #include "store/lmdb_file.h"
 #include "store/read_all.h"

@@ -3,7 +3,7 @@
  */
 #include "api/acting.h"
 #include "base/json.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 
 void reply_retention(struct request_context *ctx, const struct task *task)
 {

@@ -1,5 +1,5 @@
 /* GET /api/emoji, and the reply to PUT /api/emoji/:name. */
-#include "pages/emoji.h"
+#include "pages/message/emoji.h"
 
 #include "actions/task.h"
 #include "api/access.h"

@@ -8,8 +8,8 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/words.h"
-#include "chat/addressees.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
+#include "chat/accounts/mailed_links.h"
 #include "node/worker/web_thread.h"
 #include "pages/phrase.h"
 #include "slack/ids.h"
@@ -365,7 +365,7 @@ void list_add_sentence(struct buf *out, const struct request_context *ctx,
     LOCAL_BUF(subjects, RESPONSE_MAX);
     LOCAL_BUF(room, RESPONSE_MAX);
     LOCAL_BUF(detail, RESPONSE_MAX);
-    LOCAL_BUF(deed, RESPONSE_MAX);
+    LOCAL_BUF(act, RESPONSE_MAX);
     if (entry->room[0] != '\0') add_room(&room, entry, language);
     add_detail(&detail, entry, language);
     add_subjects(&subjects, ctx, entry, language);
@@ -377,10 +377,10 @@ void list_add_sentence(struct buf *out, const struct request_context *ctx,
     if (room.len > 0) values[count++] = WORD_TEXT(buf_slice(&room));
     values[count++] = WORD_TEXT(buf_slice(&detail));
     bool is_invited = accounts_find(accounts, &entry->inviter) != NULL;
-    words_add(is_invited ? &deed : out, false,
+    words_add(is_invited ? &act : out, false,
               tr(language, find_sentence(entry, account_is_bot(account))), values, count);
     if (!is_invited) return;
     /* Translators: %1$s is a whole line of the audit log, such as "ola joined as a guest". */
-    words_text(out, tr(language, "%1$s, invited by %2$s"), WORD_TEXT(buf_slice(&deed)),
+    words_text(out, tr(language, "%1$s, invited by %2$s"), WORD_TEXT(buf_slice(&act)),
                WORD_TEXT(list_login(accounts, &entry->inviter, language)));
 }

@@ -5,7 +5,7 @@
 #include "api/input.h"
 #include "base/clock.h"
 #include "base/json.h"
-#include "chat/schedules.h"
+#include "chat/schedules/schedules.h"
 #include "node/worker/history.h"
 #include "store/schedule_text.h"
 

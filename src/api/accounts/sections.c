@@ -1,5 +1,5 @@
 /* The response of the routes under /api/me/sections: all of the caller's sections. */
-#include "chat/sections.h"
+#include "chat/rooms/sections.h"
 
 #include "api/acting.h"
 #include "base/json.h"

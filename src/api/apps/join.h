@@ -1,5 +1,5 @@
 /* conversations.join: a bot adds itself to a public room, and its app then hears the whole room.
- * chat/room_rules.c decides which rooms take it. */
+ * chat/rooms/room_rules.c decides which rooms take it. */
 #pragma once
 #include "api/slack/call.h"
 

@@ -1,6 +1,6 @@
 /* Chooses the one socket of a bot that gets its events, and keeps the app's cursor. Decision 0041
  * describes the rules. The lease is in the bot's account, and changes by compare-and-swap. Between
- * those changes, two read markers carry the holder's progress (chat/marker.h). */
+ * those changes, two read markers carry the holder's progress (chat/messages/read_marker.h). */
 #pragma once
 #include "node/worker/web_thread.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/json.h"
 #include "base/unseen.h"
-#include "chat/ts.h"
+#include "chat/messages/slack_ts.h"
 #include "slack/emoji.h"
 #include "slack/objects.h"
 #include "store/redact.h"

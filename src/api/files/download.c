@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "chat/body.h"
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "node/worker/web_thread.h"
 #include "web/range.h"
 #include "web/stream.h"

@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "web/multipart.h"
 #include "web/stream.h"
 

@@ -1,7 +1,7 @@
 #include "api/files/upload_bytes.h"
 
 #include "base/mem.h"
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "node/worker/upload_rules.h"
 
 struct bytes_upload {

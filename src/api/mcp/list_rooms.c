@@ -4,7 +4,7 @@
 #include "api/mcp/tool_call.h"
 #include "base/json.h"
 #include "base/mem.h"
-#include "pages/directory.h"
+#include "pages/people/directory.h"
 
 /* Unlike the time of its last message, a room's key does not change between two pages. */
 static int compare_keys(struct slice one, struct slice other)

@@ -1,7 +1,7 @@
 /* Finds the room that an assistant means: by its key, its name, or "@" and a login. */
 #pragma once
 #include "api/context.h"
-#include "chat/catalog.h"
+#include "chat/rooms/catalog.h"
 
 /* Returns NULL unless the caller and its token may read it. A public room's key is also a name. So
  * for posting, it is ambiguous if another room has that name, unless "/" comes before it. */

@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "chat/streaming.h"
+#include "chat/messages/streaming.h"
 #include "node/chores/chores.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"

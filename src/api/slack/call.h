@@ -7,7 +7,7 @@
 #pragma once
 #include "api/slack/post.h"
 #include "base/json.h"
-#include "chat/file_tokens.h"
+#include "chat/files/file_tokens.h"
 #include "slack/objects.h"
 
 struct slack_call {

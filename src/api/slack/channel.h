@@ -1,8 +1,8 @@
 /* Finds the room that a bot names: in the member `channel` of a Slack message, or in a URL.
- * chat/bot_rooms.h has the rules. */
+ * chat/rooms/bot_rooms.h has the rules. */
 #pragma once
 #include "api/context.h"
-#include "chat/bot_rooms.h"
+#include "chat/rooms/bot_rooms.h"
 
 struct post;
 

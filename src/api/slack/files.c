@@ -1,11 +1,11 @@
 /* The methods of Slack's Web API that upload and describe files.
  *
- * An upload's id is its ticket (chat/file_tokens.h). Slack's clients ignore the response to the
- * upload itself, so the node that completes it reads the type and the digest from the first and
+ * An upload's id is its ticket (chat/files/file_tokens.h). Slack's clients ignore the response to
+ * the upload itself, so the node that completes it reads the type and the digest from the first and
  * the last piece. No node keeps any state but the bytes.
  */
 #include "api/slack/call.h"
-#include "chat/media.h"
+#include "chat/files/media.h"
 #include "node/worker/history.h"
 #include "node/worker/upload_rules.h"
 #include "slack/mrkdwn.h"

@@ -1,5 +1,5 @@
-/* Finds a stored message of a post's room by its ts (chat/ts.h), or by a time. Each function
- * returns the message's number, or 0. */
+/* Finds a stored message of a post's room by its ts (chat/messages/slack_ts.h), or by a time. Each
+ * function returns the message's number, or 0. */
 #pragma once
 #include "api/slack/post.h"
 

@@ -2,8 +2,8 @@
  * may only write can use them all. */
 #include "api/slack/call.h"
 #include "base/text.h"
-#include "chat/changes.h"
-#include "chat/stamp.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/link_stamp.h"
 #include "node/worker/rooms.h"
 #include "node/worker/submit.h"
 #include "slack/emoji.h"

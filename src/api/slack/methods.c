@@ -4,7 +4,7 @@
 #include "api/slack/arguments.h"
 #include "api/slack/call.h"
 #include "api/slack/token.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 #include "node/worker/web_thread.h"
 
 static void add_team(struct slack_call *call, const char *id_key, const char *name_key)

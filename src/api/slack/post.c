@@ -10,7 +10,7 @@
 #include "base/repair.h"
 #include "base/text.h"
 #include "chat/markup/groups.h"
-#include "chat/streaming.h"
+#include "chat/messages/streaming.h"
 #include "node/worker/history.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
@@ -426,8 +426,9 @@ void post_send(struct post *post, void (*done)(void *, const struct outcome *), 
         struct outcome busy = outcome_rejected(CHAT_BUSY);
         done(owner, &busy);
     } else if (post->partner[0] != '\0') {
-        struct deed deed = {.action = &action_open_direct, .target = slice_from(post->partner)};
-        tasks_run(post->thread, &post->bot, &deed, on_opened, post);
+        struct action_request request = {.action = &action_open_direct,
+                                         .target = slice_from(post->partner)};
+        tasks_run(post->thread, &post->bot, &request, on_opened, post);
     } else {
         send_first(post);
     }

@@ -6,10 +6,10 @@
  */
 #pragma once
 #include "api/context.h"
-#include "chat/changes.h"
+#include "chat/messages/changes.h"
+#include "chat/messages/slack_ts.h"
+#include "chat/messages/split.h"
 #include "chat/outcome.h"
-#include "chat/split.h"
-#include "chat/ts.h"
 #include "slack/foreign.h"
 
 enum {
@@ -27,7 +27,7 @@ struct post {
     struct principal bot; /* has no name if the token is unknown */
     struct buf room, text;
     char partner[LOGIN_MAX + 1]; /* if the room is a direct conversation to open: with whom */
-    struct buf files;            /* a list (chat/files.h) for the first message */
+    struct buf files;            /* a list (chat/files/files.h) for the first message */
     uint64_t parent;             /* number of a message in the thread to write in, or 0 */
     bool is_broadcast;           /* the replies also go to the room */
     bool may_leave_thread;       /* if the thread takes no reply, the text goes to the room */

@@ -1,7 +1,7 @@
 #include "chat/markup/groups.h"
 
 #include "base/text.h"
-#include "chat/all_accounts.h"
+#include "chat/accounts/all_accounts.h"
 
 static void try_name(struct group *best, const struct catalog *catalog,
                      const struct account *writer, struct slice text, size_t len)

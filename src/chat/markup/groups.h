@@ -4,9 +4,9 @@
  * reveal its title and its members. Pure.
  */
 #pragma once
-#include "chat/accounts.h"
-#include "chat/catalog.h"
+#include "chat/accounts/accounts.h"
 #include "chat/markup/names.h"
+#include "chat/rooms/catalog.h"
 
 struct group {
     const struct room_card *room;

@@ -5,8 +5,8 @@
 #include "base/ascii.h"
 #include "base/text.h"
 #include "chat/markup/groups.h"
-#include "chat/room_rules.h"
-#include "chat/stand_ins.h"
+#include "chat/messages/fallback_names.h"
+#include "chat/rooms/room_rules.h"
 
 enum {
     ID = sizeof(struct sender_id),

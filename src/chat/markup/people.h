@@ -1,7 +1,8 @@
 /* Finds the people whom a text mentions, in a cluster with accounts.
  *
- * A text is resolved once, when it is written, and keeps the result (chat/mentions.h). Texts from
- * before data format 4 have no list. They follow the rule by names, as in projections/inbox.c.
+ * A text is resolved once, when it is written, and keeps the result (chat/messages/mentions.h).
+ * Texts from before data format 4 have no list. They follow the rule by names, as in
+ * projections/inbox.c.
  *
  * Pure.
  */
@@ -25,7 +26,7 @@ bool mentions_exceed_open(struct slice text);
 
 /* Makes the list for such a command. Each name costs a pass over all accounts. `edited` is the text
  * that an edit replaces, or empty: a name that has reached people there keeps them. `context` may
- * be NULL. Rejects a text that exceeds a limit of chat/mentions.h. */
+ * be NULL. Rejects a text that exceeds a limit of chat/messages/mentions.h. */
 enum chat_rejection mentions_find(struct buf *list, const struct command *command,
                                   const struct accounts *accounts,
                                   const struct mention_context *context, struct wording edited);

@@ -29,5 +29,6 @@ struct slice url_slack_path(struct slice address, struct slice *channel);
 /* Reads the mail address around the "@" at `at`. It cannot begin before `from`. */
 bool url_read_email(struct url *address, struct slice line, size_t from, size_t at);
 
-/* Ends the link to a forwarded message (pages/forwards.h). Stored texts have it, so it stays. */
+/* Ends the link to a forwarded message (pages/message/forwards.h). Stored texts have it, so it
+ * stays. */
 #define URL_FORWARD "#forwarded"

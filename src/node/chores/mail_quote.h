@@ -1,6 +1,6 @@
 /* A message's text and the names of its files, as a quote in a mail. Pure. */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/accounts/accounts.h"
 
 enum { MAIL_QUOTE_MAX = 10000 }; /* bytes; a longer quote is cut with "…" */
 

@@ -2,7 +2,7 @@
  * No mail leaves before the last one's mail_sent is committed, so a failover repeats at most one.
  */
 #pragma once
-#include "chat/account.h"
+#include "chat/accounts/account.h"
 
 struct web_thread;
 

@@ -1,4 +1,5 @@
-/* Sends the commands that retention times and purges call for (chat/deletions.h), as the operator.
+/* Sends the commands that retention times and purges call for (chat/messages/deletions.h), as the
+ * operator.
  *
  * All that it needs is in the event store, so another leader or a later run goes on where it has
  * stopped.

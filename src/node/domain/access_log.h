@@ -4,7 +4,7 @@
  * The lines have ids and room keys, but no logins, names or titles.
  */
 #pragma once
-#include "chat/accounts.h"
+#include "chat/accounts/accounts.h"
 #include "store/audit.h"
 
 /* `before` is the table of accounts from before the event's raft entry. */

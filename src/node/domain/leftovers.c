@@ -4,7 +4,7 @@
 #include "base/json.h"
 #include "chat/body.h"
 #include "chat/chat.h"
-#include "chat/topics.h"
+#include "chat/rescue/overruling.h"
 #include "cluster/node.h"
 
 enum { TITLE_MAX = 4096 };
@@ -47,7 +47,7 @@ static void add_unless_empty(struct buf *out, const char *key, struct slice text
 static void add_subject(struct buf *out, const struct node *node, const struct chat *chat,
                         const struct event *event)
 {
-    struct sender_id id = topic_of(event, 0).who;
+    struct sender_id id = target_of(event, 0).who;
     if (is_account_kind(event->kind) || event->kind == EVENT_PURGE_BEGAN)
         add_unless_empty(out, "account", login_of(node, chat, &id));
 }

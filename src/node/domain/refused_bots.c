@@ -2,9 +2,9 @@
 
 #include "base/text.h"
 #include "base/words.h"
-#include "chat/all_rooms.h"
 #include "chat/markup/groups.h"
-#include "chat/room_rules.h"
+#include "chat/rooms/all_rooms.h"
+#include "chat/rooms/room_rules.h"
 
 enum { BOT_NAMES_MAX = 300 }; /* bytes in a line; the page of bots marks them all */
 

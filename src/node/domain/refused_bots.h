@@ -1,10 +1,10 @@
 /* The bots that this node has refused because their room is missing or closed, or a name may mean
- * a private room (chat/bot_rooms.h), and those that can no longer read (chat/bot_makers.h), or that
- * have mentioned an unknown group. Most tools report no errors, so administrators get a warning.
- * For the domain thread. */
+ * a private room (chat/rooms/bot_rooms.h), and those that can no longer read
+ * (chat/accounts/bot_makers.h), or that have mentioned an unknown group. Most tools report no
+ * errors, so administrators get a warning. For the domain thread. */
 #pragma once
-#include "chat/bot_rooms.h"
 #include "chat/chat.h"
+#include "chat/rooms/bot_rooms.h"
 #include "node/thread_messages.h"
 
 enum { REFUSED_BOTS_MAX = 4, REFUSED_KEPT_MS = 3 * 24 * 3600 * 1000 };

@@ -5,10 +5,10 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "base/words.h"
-#include "chat/file_names.h"
-#include "chat/stamp.h"
-#include "chat/stand_ins.h"
-#include "pages/markup.h"
+#include "chat/files/file_names.h"
+#include "chat/messages/fallback_names.h"
+#include "chat/messages/link_stamp.h"
+#include "pages/message/markup.h"
 #include "pages/phrase.h"
 
 enum { TITLE_MAX = 200, BODY_MAX = 600 }; /* bytes; a lock screen shows less */

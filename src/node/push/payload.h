@@ -9,8 +9,8 @@
  * A reminder's tag is like "livetea 48214 reminder-48990", so it never counts as a repeat.
  */
 #pragma once
-#include "chat/accounts.h"
-#include "chat/catalog.h"
+#include "chat/accounts/accounts.h"
+#include "chat/rooms/catalog.h"
 
 struct payload {
     const struct event *message;

@@ -4,7 +4,7 @@
 
 #include "actions/actions.h"
 #include "base/json.h"
-#include "chat/push_language.h"
+#include "chat/accounts/push_language.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
 #include "push/crypto.h"

@@ -12,7 +12,7 @@
  * Call these functions in the thread's loop.
  */
 #pragma once
-#include "chat/files.h"
+#include "chat/files/files.h"
 #include "chat/outcome.h"
 #include "chat/read_model.h"
 #include "node/worker/web_thread.h"
@@ -78,7 +78,7 @@ void history_read(struct web_thread *thread, const struct history_query *query,
                   const struct history_asker *asker);
 
 struct search_query {
-    struct slice words; /* as typed (chat/search.h); if they are invalid, the status is 400 */
+    struct slice words; /* as typed (chat/search); if they are invalid, the status is 400 */
     struct zone zone;   /* of the days in `words`; zeroed = UTC */
     uint64_t before;    /* starts below this number; 0 = at the newest event */
     size_t limit;

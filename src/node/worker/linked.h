@@ -1,7 +1,7 @@
-/* Finds the message that a link was made for, by its stamp (chat/stamp.h). Call it in the web
- * thread's loop. */
+/* Finds the message that a link was made for, by its stamp (chat/messages/link_stamp.h). Call it in
+ * the web thread's loop. */
 #pragma once
-#include "chat/stamp.h"
+#include "chat/messages/link_stamp.h"
 #include "node/worker/page_markers.h"
 #include "node/worker/viewers.h"
 #include "node/worker/web_thread.h"

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "node/worker/web_thread.h"
-#include "pages/badges.h"
+#include "pages/sidebar/badges.h"
 
 /* ---- what this thread's readers have seen ---- */
 

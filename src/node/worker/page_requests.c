@@ -2,7 +2,7 @@
 
 #include "actions/actions.h"
 #include "base/mem.h"
-#include "chat/schedules.h"
+#include "chat/schedules/schedules.h"
 #include "node/worker/confirm.h"
 #include "node/worker/devices.h"
 #include "node/worker/history.h"
@@ -63,9 +63,9 @@ static void on_done(const struct task *task)
     live_resume(wait, PAGE_DONE, &info);
 }
 
-static void host_act(void *thread, struct live_wait *wait, const struct deed *deed)
+static void host_act(void *thread, struct live_wait *wait, const struct action_request *request)
 {
-    struct deed of_page = *deed;
+    struct action_request of_page = *request;
     of_page.language = wait->channel->language;
     of_page.is_from_page = true;
     tasks_run(thread, &wait->channel->session->principal, &of_page, on_done, wait);
@@ -155,7 +155,7 @@ static void host_await(void *thread, struct live_wait *wait, const uint64_t *num
 {
     struct awaiting awaiting = {.wait = wait};
     const struct overview *overview = ((const struct web_thread *)thread)->overview;
-    uint64_t last = overview == NULL ? 0 : overview->retractions.number;
+    uint64_t last = overview == NULL ? 0 : overview->invalidations.number;
     memcpy(awaiting.numbers, numbers, sizeof awaiting.numbers);
     uint64_t known = web_thread_known(thread);
     uint64_t counted = ((const struct web_thread *)thread)->projections.number;

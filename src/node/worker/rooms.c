@@ -6,16 +6,16 @@
 #include "base/hash_table.h"
 #include "base/mem.h"
 #include "chat/markup/people.h"
-#include "chat/streaming.h"
-#include "pages/bodies.h"
-#include "pages/lists.h"
-#include "pages/notes.h"
+#include "chat/messages/streaming.h"
+#include "pages/message/body_cache.h"
+#include "pages/message/join_notes.h"
+#include "pages/message/thread_marks.h"
 #include "pages/pages.h"
-#include "pages/person.h"
-#include "pages/picture.h"
-#include "pages/room_shared.h"
+#include "pages/people/person.h"
+#include "pages/people/picture.h"
+#include "pages/room/room_shared.h"
 #include "pages/say.h"
-#include "pages/thread_marks.h"
+#include "pages/sidebar/lists.h"
 
 struct locale_topic { /* for one language, and all time zones that show the same times */
     struct topic topic;
@@ -31,10 +31,10 @@ struct room {
     struct later *awaiting; /* that wait, or NULL */
     uint64_t changed_at;    /* no later event has changed one of its messages */
     struct recent_messages recent;
-    struct shared *state; /* see chat/room.h */
-    bool has_new_state;   /* it must be sent */
-    bool is_cut;          /* a cut has changed the cache, so pages must get it again */
-    struct bodies bodies; /* markup that all topics share */
+    struct shared *state;     /* see chat/rooms/room.h */
+    bool has_new_state;       /* it must be sent */
+    bool is_cut;              /* a cut has changed the cache, so pages must get it again */
+    struct body_cache bodies; /* markup that all topics share */
     struct locale_topic *topics;
     struct room_waiter *waiters;
     struct room_waiter *to_wake; /* the next one to call, during wake_waiters */
@@ -138,7 +138,8 @@ static bool keep_line(void *owner, const struct event *message, struct slice byt
 }
 
 /* Begins a new shared model with these lines. If the store lacks a change, it may still have a
- * removed text. Then the model stays short, and each page loads the rest (pages/opening.h). */
+ * removed text. Then the model stays short, and each page loads the rest (pages/room/prefetch.h).
+ */
 static void add_displaced(const struct room *room, void *shared)
 {
     const struct recent_messages *recent = &room->recent;
@@ -520,7 +521,7 @@ static void room_change_thread(struct room *room, const struct event *event)
 static void room_change_links(struct room *room)
 {
     const struct locale_topic *topic;
-    bodies_close(&room->bodies);
+    body_cache_close(&room->bodies);
     DL_FOREACH(room->topics, topic) {
         const struct room_shared *shared = topic->topic.shared;
         for (size_t i = 0; i < shared->lines_count; i++)
@@ -608,7 +609,7 @@ static void flush_room(struct rooms *rooms, struct room *room)
         return;
     }
     bool needs_reset = room->is_cut || room->fresh_count > room->recent.count;
-    if (room->is_cut) bodies_close(&room->bodies);
+    if (room->is_cut) body_cache_close(&room->bodies);
     room->is_cut = false;
     if (!needs_reset) send_fresh(rooms, room);
     DL_FOREACH(room->topics, topic) {
@@ -682,7 +683,7 @@ static void free_room(struct rooms *rooms, struct room *room)
     HASH_DEL(rooms->rooms, room);
     free_topics(&room->topics, room_shared_free);
     assert(room->topics == NULL);
-    bodies_close(&room->bodies);
+    body_cache_close(&room->bodies);
     recent_close(&room->recent);
     shared_unref(room->state);
     room_access_unref(room->access);
@@ -784,7 +785,7 @@ static void change_abandoned(struct room *room, int64_t swept_ms, int64_t now_ms
             continue;
         int64_t idle_at_ms = stream_moved_ms(message, &changes) + STREAM_IDLE_MS;
         if (idle_at_ms <= swept_ms || idle_at_ms > now_ms) continue;
-        bodies_forget(&room->bodies, message);
+        body_cache_forget(&room->bodies, message);
         (void)changed_of(room, message->number);
     }
 }
@@ -963,7 +964,7 @@ static bool quotes_renamed(struct rooms *rooms, const struct room *room,
 
 struct note_search {
     struct room *room;
-    const struct notes *notes;
+    const struct join_notes *notes;
     const struct accounts *before;
 };
 
@@ -973,13 +974,14 @@ static bool renew_notes_above(void *owner, const struct event *message, struct s
     const struct note_search *search = owner;
     (void)bytes;
     if (!is_shown_in_room(message, search->room->recent.gone_number)) return true;
-    if (notes_are_renamed(search->notes, search->before, message))
+    if (join_notes_are_renamed(search->notes, search->before, message))
         changed_of(search->room, message->number);
     return false;
 }
 
 /* Sends the messages with changed notes again, also old ones that a reader has scrolled to. */
-static void renew_notes(struct room *room, const struct notes *notes, const struct accounts *before)
+static void renew_notes(struct room *room, const struct join_notes *notes,
+                        const struct accounts *before)
 {
     struct note_search search = {room, notes, before};
     struct event_reader *reader = room->rooms->thread->reader;
@@ -1003,7 +1005,7 @@ static void send_if_renamed(struct room *room, const struct accounts *before,
         !quotes_renamed(rooms, room, before, &message->event) &&
         !thread_marks_are_renamed(&message->event, before, rooms->thread->accounts))
         return;
-    bodies_forget(&room->bodies, &message->event);
+    body_cache_forget(&room->bodies, &message->event);
     send_changed(rooms, room, message);
 }
 
@@ -1011,9 +1013,9 @@ void rooms_rename(struct rooms *rooms, const struct accounts *before)
 {
     for (struct room *room = rooms->rooms; room != NULL; room = room->hh.next) {
         struct room_state state = room_state_read(shared_slice_or_empty(room->state));
-        struct notes notes = {&state, rooms->thread->accounts,
-                              room_id_of(room_access_name(room->access))};
-        if (notes_are_renamed(&notes, before, NULL)) renew_notes(room, &notes, before);
+        struct join_notes notes = {&state, rooms->thread->accounts,
+                                   room_id_of(room_access_name(room->access))};
+        if (join_notes_are_renamed(&notes, before, NULL)) renew_notes(room, &notes, before);
         size_t shown = room->fresh_count < room->recent.count
                            ? room->recent.count - (size_t)room->fresh_count
                            : 0;
@@ -1086,7 +1088,7 @@ static size_t list_room(struct rooms *rooms, struct room *room)
     struct locale_topic *topic;
     size_t news = 0;
     free_topics(&room->topics, room_shared_free);
-    if (room->topics == NULL) bodies_close(&room->bodies);
+    if (room->topics == NULL) body_cache_close(&room->bodies);
     DL_FOREACH(room->topics, topic) {
         if (!room_shared_lists(topic->topic.shared, rooms->lists)) continue;
         send_around_stream(rooms, &topic->topic);

@@ -11,7 +11,7 @@
 #pragma once
 #include "base/locale.h"
 #include "chat/read_model.h"
-#include "chat/room.h"
+#include "chat/rooms/room.h"
 #include "live/pubsub.h"
 #include "node/worker/web_thread.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/hash_table.h"
 #include "base/mem.h"
-#include "chat/all_rooms.h"
+#include "chat/rooms/all_rooms.h"
 #include "node/worker/web_thread.h"
 #include "pages/pages.h"
 

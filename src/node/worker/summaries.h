@@ -8,7 +8,7 @@
  */
 #pragma once
 #include "node/worker/page_markers.h"
-#include "pages/unread.h"
+#include "pages/unread/read_position.h"
 
 enum { SUMMARIES_LOG = 1024 };
 

@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/wire.h"
-#include "chat/account_rules.h"
+#include "chat/accounts/account_rules.h"
 
 struct counted_mail { /* it may outlive its task */
     struct guesses *guesses;

@@ -10,8 +10,8 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "chat/accounts/items.h"
 #include "chat/body.h"
-#include "chat/items.h"
 #include "node/mail_thread.h"
 #include "node/security_log.h"
 #include "node/sign_in_services.h"
@@ -635,21 +635,21 @@ void tasks_start(struct web_thread *thread, struct task *task, const struct task
 }
 
 void tasks_run(struct web_thread *thread, const struct principal *principal,
-               const struct deed *deed, task_done *on_done, void *owner)
+               const struct action_request *request, task_done *on_done, void *owner)
 {
     struct task *task = task_new(principal);
-    const struct action *action = task->action = deed->action;
+    const struct action *action = task->action = request->action;
     task->owner = owner;
-    task->session = deed->session;
-    task->language = deed->language;
-    task->is_from_page = deed->is_from_page;
-    task->room = arena_keep(&task->texts, deed->room);
+    task->session = request->session;
+    task->language = request->language;
+    task->is_from_page = request->is_from_page;
+    task->room = arena_keep(&task->texts, request->room);
     for (const struct field *field = action->fields; field != NULL && field->name != NULL; field++)
-        if (deed->params != NULL && params_has(deed->params, field->name))
-            task_set_field(task, field->name, params_get(deed->params, field->name));
-    if (deed->target.len > 0)
-        task_set_field(task, action->target, deed->target);
-    else if (deed->params != NULL && action->target != NULL)
-        task_set_field(task, action->target, params_get(deed->params, action->target));
+        if (request->params != NULL && params_has(request->params, field->name))
+            task_set_field(task, field->name, params_get(request->params, field->name));
+    if (request->target.len > 0)
+        task_set_field(task, action->target, request->target);
+    else if (request->params != NULL && action->target != NULL)
+        task_set_field(task, action->target, params_get(request->params, action->target));
     tasks_start(thread, task, &(struct task_client){.caller = NULL}, on_done);
 }

@@ -34,4 +34,4 @@ void tasks_start(struct web_thread *thread, struct task *task, const struct task
 /* Makes and starts a task for a live page. Sets task->owner. A page acts on what it shows, so the
  * task does not wait for newer events. The action must not take a password or count messages. */
 void tasks_run(struct web_thread *thread, const struct principal *principal,
-               const struct deed *deed, task_done *on_done, void *owner);
+               const struct action_request *request, task_done *on_done, void *owner);

@@ -1,10 +1,10 @@
 /* Decides who may upload how much, for pages and the API alike, and explains refusals. */
 #pragma once
-#include "chat/file_tokens.h"
+#include "chat/files/file_tokens.h"
 #include "chat/outcome.h"
 #include "node/worker/web_thread.h"
 
-/* The time for the ids and deadlines of files (chat/files.h). */
+/* The time for the ids and deadlines of files (chat/files/files.h). */
 int64_t upload_now_ms(const struct web_thread *thread);
 /* Returns a ticket with a new id and the principal's allowance, but without name and size.
  * `address` is from conn_ip. */

@@ -15,9 +15,9 @@
 #include "node/worker/rooms.h"
 #include "node/worker/sessions.h"
 #include "node/worker/summaries.h"
-#include "pages/notices.h"
 #include "pages/pages.h"
-#include "pages/person.h"
+#include "pages/people/person.h"
+#include "pages/sidebar/notices.h"
 #include "pages/visitor.h"
 
 struct viewer {
@@ -56,7 +56,7 @@ struct viewers {
     uint64_t counted_ms;    /* loop time of the last viewers_counts */
     uint64_t lists;         /* counts the calls of viewers_lists */
     uint64_t online;        /* counts the calls of viewers_online */
-    uint64_t retractions;   /* their count in the last overview */
+    uint64_t invalidations; /* their count in the last overview */
     uint64_t texts;         /* no text was edited or removed after this event */
     struct summaries summaries;
     struct buf notices;       /* events that may notify, oldest first; a struct shared * each */
@@ -496,7 +496,7 @@ bool viewers_are_resting(const struct viewers *viewers)
 {
     size_t rests = viewers_count(viewers) / PAGES_PER_REST;
     uint64_t rest_ms = (rests < RESTS_MAX ? rests : RESTS_MAX) * LISTS_EVERY_MS;
-    return rests > 0 && viewers->thread->overview->retractions.count == viewers->retractions &&
+    return rests > 0 && viewers->thread->overview->invalidations.count == viewers->invalidations &&
            uv_now(&viewers->thread->loop) - viewers->counted_ms < rest_ms + LISTS_EVERY_MS / 2;
 }
 
@@ -506,8 +506,8 @@ void viewers_counts(struct viewers *viewers)
 {
     const struct overview *overview = viewers->thread->overview;
     viewers->counted_ms = uv_now(&viewers->thread->loop);
-    if (overview != NULL && overview->retractions.count != viewers->retractions) {
-        viewers->retractions = overview->retractions.count;
+    if (overview != NULL && overview->invalidations.count != viewers->invalidations) {
+        viewers->invalidations = overview->invalidations.count;
         viewers->texts = overview->number;
     }
     if (viewers->to_tell != NULL) {

@@ -1,0 +1,18 @@
+/* The maker of a bot's token may still have it. So the token stops reading when that person is
+ * deactivated or becomes a guest, and never reads again. It still writes, so no alert is lost.
+ *
+ * This module sets `has_lost_reading` in the token. The mark follows from the table of accounts and
+ * the token's maker, and neither mark nor maker is stored. Pure.
+ */
+#pragma once
+#include "chat/accounts/accounts.h"
+#include "chat/command.h"
+#include "chat/event.h"
+
+/* Sets all marks, after the accounts and the makers were loaded. */
+void bot_makers_mark_all(struct accounts **accounts);
+/* Updates the marks after the accounts have got this event. */
+void bot_makers_follow(struct accounts **accounts, const struct event *event);
+/* Would the command bring back the maker of a marked token? Before FORMAT_RETURNS no account
+ * records that, and the token would read again. */
+bool bot_makers_would_return(const struct accounts *accounts, const struct command *command);
