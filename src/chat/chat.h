@@ -1,9 +1,11 @@
 /* The Chat aggregate: which commands, such as SendMessage, are accepted, and which events, such as
  * MessageSent, they lead to.
  *
- *   chat_execute   on the leader, before a command goes into the log: accepts or rejects it
- *   chat_apply     on every node, after the commit, in the log's order: makes the next event, or
- *                  finds that the command is a duplicate
+ *   SendMessage --> chat_execute --> Raft's log --> chat_apply --> MessageSent --> read models
+ *   command.h       execute.c                       apply.c        event.h         read_model.h
+ *
+ * The leader calls chat_execute, which accepts or rejects a command. After the commit, every node
+ * calls chat_apply, which makes the next event, or finds that the command is a duplicate.
  *
  * Both are pure: they read no clock, use no random numbers and do no I/O. chat_apply must give the
  * same result on every node and in every run, so numbers, seqs, times, headings and digests follow
@@ -156,8 +158,7 @@ bool chat_applies(enum event_kind kind);
 /* The checks that need no state, so any thread and node can do them first. */
 enum chat_rejection chat_check(const struct chat_limits *limits, const struct command *command);
 
-/* Checks the body of a command or event. `about_seq` is the seq of the message `about`. In
- * kinds.c. */
+/* Checks the body of a command or event. `about_seq` is the seq of the message `about`. */
 enum chat_rejection chat_check_body(enum event_kind kind, struct slice body, uint64_t about,
                                     uint64_t about_seq);
 

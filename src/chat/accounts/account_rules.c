@@ -307,7 +307,7 @@ static enum chat_rejection judge_person(const struct judging *judging)
     case EVENT_SECTIONS_SET: return judge_sections(judging);
     case EVENT_PUSH_SUBSCRIBED:
         return judging->is_own ? unless(session != NULL, CHAT_NO_CREDENTIAL) : CHAT_FORBIDDEN;
-    /* Only the leader looks for the subscription (chat.c). It has applied all earlier commands
+    /* Only the leader looks for the subscription (execute.c). It has applied all earlier commands
      * that change accounts, because none is batched. */
     case EVENT_PUSH_ENDED: return CHAT_ACCEPTED;
     case EVENT_SESSION_BEGAN: return judge_session(judging);
@@ -368,7 +368,7 @@ static enum chat_rejection judge_subject(const struct judging *judging)
     if (kind == EVENT_INVITATION_MADE) return judge_invitation(judging);
     if (kind == EVENT_INVITATION_ADDRESSED) return judge_addressee(judging);
     if (kind == EVENT_PUSH_KEY_MADE) return judge_push_key(judging);
-    if (kind == EVENT_CREDENTIAL_ENDED) /* in later formats only the leader looks for it: chat.c */
+    if (kind == EVENT_CREDENTIAL_ENDED) /* in later formats only execute.c looks for it */
         return unless(judging->command->format >= FORMAT_NAMED_TOKENS ||
                           account_credential(account, judging->body.number) != NULL,
                       CHAT_NO_CREDENTIAL);

@@ -1,5 +1,5 @@
 /* The rules about messages that depend on the state of the chat: whether a command's message is
- * still there, and can take another change, reply or pin. chat.c asks them in the order of the log.
+ * still there, and can take another change, reply or pin. The aggregate asks in the log's order.
  * Pure.
  */
 #pragma once

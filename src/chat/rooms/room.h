@@ -61,6 +61,9 @@ void room_name_fold(struct buf *out, struct slice name);
 /* A switch is a property of a room that is either on or off. Its row is all that it needs to be
  * applied, stored, set by the API and forms, listed in the API, and followed by open pages.
  *
+ * The switches share one stored byte: the bits 1, 2, 8, 16 and 32 below, and 4 and 64 for
+ * LACKS_CREATION and WAS_DEFAULT in room.c. Only 128 is free.
+ *
  * member of struct room_state, name in the API, the kind that sets it, its stored bit */
 #define ROOM_SWITCH_TABLE(X)                                                                    \
     X(is_archived, "archived", EVENT_ROOM_ARCHIVED, 1)                                          \
