@@ -10,7 +10,10 @@ import { fileURLToPath } from 'node:url';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 const CODE_MAP = 'docs/internals/code-map.md';
-const PAGES = ['CONTRIBUTING.md', 'docs/internals/architecture.md', CODE_MAP];
+const PAGES = [
+    'CONTRIBUTING.md', 'docs/internals/architecture.md', 'docs/internals/recipes.md',
+    'docs/internals/releasing.md', CODE_MAP,
+];
 /** Names that the reader makes up or adds, as in `src/pages/NAME.c`. */
 const EXAMPLE = /NAME|^x_/;
 

@@ -75,7 +75,7 @@ test('the build uses every stylesheet in assets', () => {
     const isUsed = file.includes('/rare_')
       ? fs.existsSync(path.join(top, file.replace(/css$/, 'js')))
       : lists.includes(path.relative('assets', file));
-    assert.ok(isUsed, `${file} is unused: see "Add a script" in CONTRIBUTING.md`);
+    assert.ok(isUsed, `${file} is unused: see "Add a script" in docs/internals/recipes.md`);
   }
 });
 
