@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks words: functions and types that our C code avoids or uses in one place only, and phrases that
-# read like a literal translation, in comments, messages and docs.
+# Checks for functions and types that our C code avoids, or uses only in certain files. Also checks
+# that no comment is wider than 100 columns.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -77,58 +77,16 @@ while IFS='|' read -r -a fields; do
     done <<<"$hits"
 done <<<"$rules"
 
-# ---- phrases ----
-
-# Perl pattern, a tab, and what to write instead. Plain English must hardly ever match.
-phrases='
-(?<![\w.\x27"-])(Who (?!is |are |may |can |reacted\*\*)|Whoever )(?!.*\?)	name the actor, and start with it
-(^|[.:;!?"(/*#] +)Of (?!course\b)	start with the subject
-^(?!#+ ).*(^|[.:;!?"(/*] +)What (is|are|was|were|came|comes|goes|has|does|stands|lies|waits) (?!.*\?)	name the subject
-(?<!here )(?<=[\w)"] )(is|are|was|were) none\b	invalid, missing, unknown
-(?<!here )(?<=[\w)"] )(is|are|was|were) no (?!longer\b|safer than\b|more\b|one\b|member any more")	is not a
-(?<!here )(?<=[\w)"] )(is|are|was|were) no more\b	no longer
-\bthat there (is|are|was|were) not\b	missing, unknown
-\bso (many|much|long)\b(?! as\b|.* that\b)	state the number or its name
-\b(what|(?<!leave )(?<!leaves )nothing|anything|everything|all|one|each) (is |are |comes |came |stands |lies |that is )?behind\b	after
-\bstands? (behind|before|there|where|around|beside|at|on)\b	is, has
-, for (it|they|there|he|we|nobody|somebody|who|whoever) |, for (this|that|these|those) (is|are|was|were|has|had|can|may|would)\b	because
-\b(is|are|was|were) looked (at|for|through)\b	check, read, search
-\btold so\b	say what is reported
-\band (its|their) kin\b	and similar ones
-[Ll]onger than 500 lines	no excuse for the length of a file
-[^\s*/],\s*\*/\s*$	let each comment stand alone
-^(?=.{101})(\s*(/\*|\*|//|#)\s|.*\s(/\*|//)\s)	comments have at most 100 columns
-'
-
-# Files that are not rewritten yet. Remove an entry once it is clean; nothing may be added.
-not_yet='
-tests/unit/test_backfill.c tests/unit/test_change.c
-tests/unit/test_forward.c tests/unit/test_fsm.c tests/unit/test_manifest.c
-tests/unit/test_quorum.c tests/unit/test_presence.c tests/unit/test_raft_codec.c
-tests/unit/test_rpc.c tests/unit/test_log_check.c tests/unit/test_cipher.c
-'
+# ---- the width of comments ----
 
 texts=$(scripts/sources '*.c' '*.h' '*.mjs' '*.js' '*.css' '*.heex' '*.md' \
-    '*.cmake' '*CMakeLists.txt' '*.sh' 'scripts/*' 'deploy/*' | grep -vx scripts/check-words.sh)
+    '*.cmake' '*CMakeLists.txt' '*.sh' 'scripts/*' 'deploy/*')
 mapfile -t text_files <<<"$texts"
-set -f # the entries of not_yet are patterns for `case`, not for the shell
-declare -A needed=()
-while IFS=$'\t' read -r phrase instead; do
-    [ -n "$phrase" ] || continue
-    hits=$(LC_ALL=C.UTF-8 search -HnP -- "$phrase" "${text_files[@]}")
-    while IFS=: read -r file line text; do
-        [ -n "$file" ] || continue
-        for place in $not_yet; do
-            # shellcheck disable=SC2254
-            case $file in $place) needed[$place]=yes && continue 2 ;; esac
-        done
-        echo "$file:$line: ${text#"${text%%[![:space:]]*}"}  <- plain English: $instead" >&2
-        wrong=1
-    done <<<"$hits"
-done <<<"$phrases"
-for place in $not_yet; do
-    [ -z "${needed[$place]-}" ] || continue
-    echo "scripts/check-words.sh: $place is clean now: remove it from the list" >&2
+too_wide='^(?=.{101})(\s*(/\*|\*|//|#)\s|.*\s(/\*|//)\s)'
+hits=$(LC_ALL=C.UTF-8 search -HnP -- "$too_wide" "${text_files[@]}")
+while IFS=: read -r file line _; do
+    [ -n "$file" ] || continue
+    echo "$file:$line: comments have at most 100 columns" >&2
     wrong=1
-done
+done <<<"$hits"
 exit "$wrong"

@@ -13,8 +13,9 @@
 static struct cluster_status cluster;
 
 /* A letter for each member: v voter, s stand-by, a away, f disk full, c catching up, h stands
- * still, o has another history, k is a copy that does not vote, l lacks files, e was emptied. After them the links
- * that miss one direction: " 1>3" when messages of tea-1 do not come to tea-3. */
+ * still, o has another history, k is a copy that does not vote, l lacks files, e was emptied.
+ * Then follow the links that fail in one direction: " 1>3" if messages of tea-1 do not reach
+ * tea-3. */
 static void situation(const char *line)
 {
     cluster = (struct cluster_status){.members_count = strcspn(line, " ")};
