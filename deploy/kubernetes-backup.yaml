@@ -33,7 +33,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: backup
-          image: registry.example/livetea:0.7.0
+          image: registry.example/livetea:0.8.0
           args: [nightly-backup, --every, 24h]
           env:
             - name: LIVETEA_NODE

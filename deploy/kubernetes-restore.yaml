@@ -33,7 +33,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: restore
-          image: registry.example/livetea:0.7.0
+          image: registry.example/livetea:0.8.0
           args: [restore, /var/backups/livetea] # or one file, such as /var/backups/livetea/Mon.bak
           env:
             - { name: LIVETEA_NODE_NAME, value: livetea-0 }

@@ -86,7 +86,7 @@ spec:
           labelSelector: { matchLabels: { app: livetea } }
       containers:
         - name: livetea
-          image: registry.example/livetea:0.7.0
+          image: registry.example/livetea:0.8.0
           env:
             - { name: LIVETEA_NODE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - name: LIVETEA_CLUSTER_ADVERTISE

@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Live Tea
-  version: 0.7.0
+  version: 0.8.0
   license: {name: MIT}
   description: |
     Every address of a node. [http-api.md](http-api.md) shows how to send and follow messages, when to send
@@ -2952,7 +2952,7 @@ components:
         account: {type: string, pattern: '^[0-9a-f]{32}$', description: The `sender_id` of the account that it changes}
         v:
           type: integer
-          x-extensible-enum: [3, 4, 5, 6, 7]
+          x-extensible-enum: [3, 4, 5, 6, 7, 8]
           description: The data format whose rules it follows (internals/formats.md). Later releases add more
         removed: *removed
         hash:

@@ -4,9 +4,7 @@
 // So such a module imports only helpers without state, and gets all else as arguments.
 //
 // Its URL names this page's release, and nodes of other releases respond with 404. If no node has
-// the script any more, the page reloads itself (rooms/reload.js). Only pages of 0.6.0 take the
-// scripts of any release. So while a cluster can upgrade from 0.6.0, the scripts that 0.6.0 has
-// keep their names, exports and parameters (tests/e2e/upgrades/old_pages.mjs).
+// the script any more, the page reloads itself (rooms/reload.js).
 import hash from "rare-hash";
 import { moves, nodes, serving } from "./connection.js";
 import { release } from "./release.js";

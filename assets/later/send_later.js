@@ -50,8 +50,6 @@ function check(text, { due }) {
  * @param {LaterWorld} world @param {TimeForm} form @param {Place} place @param {string} typed
  * @param {Partial<Message>} [more]  for an edit */
 export function schedule(world, form, { room, thread }, typed, more = {}) {
-  // A page of 0.6.0 would lose a text that is refused.
-  if (!world.boxes) return tr("This was not saved. Reload the page, and try again.");
   const text = typed.replace(/^[\r\n]+/, "").trimEnd();
   const problem = check(text, form);
   if (problem) return problem;

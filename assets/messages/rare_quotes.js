@@ -14,7 +14,7 @@ addStyle(style);
 /**
  * @typedef {object} Quote
  * @property {number} number
- * @property {string} [id]    its end, as in a link's stamp (link_stamp.h); not from 0.6.0
+ * @property {string} id      its end, as in a link's stamp (link_stamp.h)
  * @property {string} paths   of its room under each of its names, with blanks between them
  * @property {string} title   of its room, for this reader
  * @property {string} sender
@@ -60,7 +60,7 @@ const stampedId = link => new URLSearchParams(link.search).get("at")?.split("-")
  * @param {HTMLAnchorElement} link @param {Quote} quote */
 function isOutdated(link, quote) {
   const id = stampedId(link);
-  return !!id && !!quote.id && id !== quote.id;
+  return !!id && id !== quote.id;
 }
 
 /** @param {Element} box @param {Quote} quote @param {HTMLAnchorElement} source  in the text */
@@ -88,9 +88,8 @@ export class Quotes {
   /**
    * @param {object} world
    * @param {() => HTMLAnchorElement[]} world.links  those to messages of this chat
-   * @param {(event: string, payload: {numbers: number[]}) => Promise<any>} [world.askServer]
-   * @param {(numbers: number[]) => Promise<Quote[] | undefined>} [world.request]  instead, in 0.6.0
-   * @param {Links} [world.opener]
+   * @param {(event: string, payload: {numbers: number[]}) => Promise<any>} world.askServer
+   * @param {Links} world.opener
    * @param {() => void} world.redraw  calls `show`, and keeps the reader's place in the log
    */
   constructor(world) {
@@ -126,7 +125,7 @@ export class Quotes {
   /** The server warns of an ambiguous link only when a page is loaded. @param {MouseEvent} event */
   onClick(event) {
     const { links, opener } = this.world;
-    if (!opener || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     const link = opener.link(event);
     if (!link || !this.isAmbiguous(link) || !links().includes(link)) return;
     event.preventDefault();
@@ -185,10 +184,8 @@ export class Quotes {
     if (this.isAsking || !numbers.length) return;
     for (const number of numbers) this.asked.add(number);
     this.isAsking = true;
-    const { askServer, request } = this.world;
     /** @type {{quotes?: Quote[], reused?: {number: number, merged: number}[]}} empty = failed */
-    const { quotes, reused = [] } =
-      await askServer?.("quotes", { numbers }) ?? { quotes: await request?.(numbers) };
+    const { quotes, reused = [] } = await this.world.askServer("quotes", { numbers }) ?? {};
     this.isAsking = false;
     for (const { number, merged } of reused) this.merged.set(number, merged);
     if (quotes) for (const number of numbers) this.known.set(number, false);

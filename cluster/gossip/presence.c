@@ -11,8 +11,8 @@
  * An app has a seat without a room or a name. If the node has any, they follow as a count u32 and
  * their sender ids.
  *
- * Release 0.6.0 refuses a list of more than LIST_MAX seats, and ignores what follows the apps. So
- * if one of the two lists is full, the count of apps is always there, and is followed by
+ * Each of the two lists has at most LIST_MAX seats. If one is full, the count of apps is always
+ * there, and is followed by
  *     a list of the further seats in rooms | u8: 1 if no seat is left out | a list of the others
  */
 #include "cluster/gossip/presence.h"

@@ -4,7 +4,6 @@
 
 #include "base/log.h"
 #include "chat/rescue/overruling.h"
-#include "chat/rescue/rescue_kinds.h"
 #include "chat/rooms/room.h"
 #include "cluster/node_state.h"
 #include "store/read_all.h"
@@ -54,31 +53,11 @@ static bool erase_if(struct leftover *leftover, erases_fn erases, const void *re
     return true;
 }
 
-static bool erase_in_part(struct saved_part *part, erases_fn erases, const void *reason)
-{
-    bool has_erased = false;
-    for (size_t i = 0; i < part->count; i++) {
-        struct leftover saved = {
-            .fork = part->fork, .bytes = part->events[i], .event = saved_part_event(part, i)};
-        saved.room = room_id_of(saved.event.room);
-        if (is_change(&saved.event) && saved.event.about <= part->fork)
-            saved.subject = saved.event.about;
-        /* Whatever narrows access must still be sent. */
-        if (rescue_way_of(&saved.event) != RESCUE_FIRST)
-            has_erased |= erase_if(&saved, erases, reason);
-        part->events[i] = saved.bytes;
-    }
-    if (has_erased) rescue_scrub(part->events, part->count);
-    return has_erased;
-}
-
 static void erase_all(struct rescuing *rescuing, erases_fn erases, const void *reason)
 {
     struct rescue_file *file = &rescuing->file;
     for (size_t i = 0; i < file->left.count; i++)
         rescuing->is_unsaved |= erase_if(&file->left.all[i], erases, reason);
-    for (size_t i = 0; i < file->parts_count; i++)
-        rescuing->is_unsaved |= erase_in_part(&file->parts[i], erases, reason);
 }
 
 static bool is_in_room(const struct leftover *leftover, struct slice room)
@@ -111,9 +90,6 @@ static bool is_deleted(const void *reason, const struct leftover *leftover)
         return later->about == leftover->subject ||
                (sweep->removed.number != 0 && is_same(&sweep->removed, event));
     if (later->kind == EVENT_ROOM_DELETED) return is_in_room(leftover, later->room);
-    /* An erasure keeps the person's messages, so the loss of one must first be listed. */
-    if (later->kind == EVENT_ACCOUNT_ERASED && is_message(event) && leftover->why == NULL)
-        return false;
     struct sender_id who = target_of(later, 0).who;
     if (!is_account_kind(event->kind)) return sender_id_equal(&who, &event->sender_id);
     return later->kind == EVENT_ACCOUNT_ERASED && sender_id_equal(&who, &event->account);
@@ -153,8 +129,6 @@ static uint64_t lowest_fork(const struct rescue_file *file)
     uint64_t fork = UINT64_MAX;
     for (size_t i = 0; i < file->left.count; i++)
         if (file->left.all[i].fork < fork) fork = file->left.all[i].fork;
-    for (size_t i = 0; i < file->parts_count; i++)
-        if (file->parts[i].fork < fork) fork = file->parts[i].fork;
     return fork;
 }
 
@@ -196,14 +170,12 @@ static bool has_expired(const void *reason, const struct leftover *leftover)
            retention_is_over(kept_s, event->at_ms, trusted_date_now(node->clocks.date));
 }
 
-/* A part that is being sent soon ends. One that is not compared yet has no certain fork. */
+/* It waits for the parts, which soon end, and may leave more. */
 void node_leftovers_tick(struct node *node, uint64_t now_ms)
 {
     struct rescuing *rescuing = &node->rescuing;
     const struct rescue_file *file = &rescuing->file;
-    if (rescuing->planner != NULL || (file->left.count == 0 && file->parts_count == 0)) return;
-    for (size_t i = 0; i < file->parts_count; i++)
-        if (!file->parts[i].is_compared) return;
+    if (file->parts_count > 0 || file->left.count == 0) return;
     follow_history(node);
     if (is_due(&rescuing->aged_ms, now_ms, AGE_EVERY_MS)) erase_all(rescuing, has_expired, node);
 }

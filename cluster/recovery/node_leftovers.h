@@ -2,8 +2,7 @@
  * dismisses them, and follow the chat's rules for erasure meanwhile. One loses its text and files
  * when the chat removes the message that it is about, deletes its room, purges its sender, erases
  * its sender or its account, or when its retention time is over. It goes if the chat gets it after
- * all, for example from a browser's outbox. A part that waits for an upgrade loses its texts in the
- * same way, but keeps an erased person's messages. For the domain thread; node.h has the rest.
+ * all, for example from a browser's outbox. For the domain thread; node.h has the rest.
  */
 #pragma once
 #include <stdint.h>

@@ -225,9 +225,8 @@ enum pulse_verdict node_pulse_verdict(const struct node *node, const struct neig
     const struct peer_pulse *peer = know(&node->pulses, other->id);
     uint64_t own = node->pulses.own;
     if (!other->is_known) return PULSE_NO_EVIDENCE;
-    bool sends_pulses = other->last.formats_max >= FORMAT_PULSES;
-    if (sends_pulses && (peer == NULL || !peer->has_told)) return PULSE_NO_EVIDENCE;
-    if (!sends_pulses || peer->recalled == 0) {
+    if (peer == NULL || !peer->has_told) return PULSE_NO_EVIDENCE;
+    if (peer->recalled == 0) {
         bool is_excused = is_upgrading(node) && other->last.format < FORMAT_PULSES;
         return is_excused ? PULSE_VOUCHES : PULSE_NO_EVIDENCE;
     }
@@ -287,8 +286,7 @@ void node_pulse_tick(struct node *node, uint64_t now_ms, bool is_waiting)
         peer->heard_at = pulses->own;
         if (peer->left_out_at_ms != 0 && has_caught_up(node, other))
             set_left_out(node, other->id, 0);
-        if (must_send && other->last.formats_max >= FORMAT_PULSES)
-            send_pulse(node, peer, is_waiting ? 0 : pulses->own);
+        if (must_send) send_pulse(node, peer, is_waiting ? 0 : pulses->own);
     }
     if (pulses->write != NULL) return;
     bool is_stopping = node->phase != NODE_RUNNING;

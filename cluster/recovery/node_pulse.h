@@ -18,7 +18,7 @@
  *           | left out u8, then for each: raft id u64, at ms u64
  *
  * A file that is missing, damaged or another member's counts as zeros, which prove nothing. A
- * single server writes none. Release 0.6.0 ignores the file, and gets no frames.
+ * single server writes none.
  */
 #pragma once
 #include "cluster/gossip/heartbeat.h"
@@ -61,7 +61,7 @@ void node_pulse_tick(struct node *node, uint64_t now_ms, bool is_waiting);
 void node_pulse_close(struct node *node);
 int node_on_pulse(struct node *node, const struct rpc_frame *frame, bool is_waiting);
 
-/* Until an upgrade from release 0.6.0 is finished, a member that recalls no pulse vouches. */
+/* Until data from before format 7 has migrated, a member that recalls no pulse vouches. */
 enum pulse_verdict node_pulse_verdict(const struct node *node, const struct neighbour *other);
 /* Is this member left out, or had it been silent for more than PULSE_SLACK when this disk ends? */
 bool node_is_long_gone(const struct node *node, uint64_t id);

@@ -31,20 +31,6 @@ void node_rescue_start(struct node *node)
     if (has_lost_markers) markers_clear(node->options.markers);
 }
 
-/* Release 0.6.0 would never erase the texts in RESCUE, and would delete the uploads that it names.
- * After an error, the next tick tries again. */
-static void bar_older_releases(struct node *node)
-{
-    const struct rescuing *rescuing = &node->rescuing;
-    struct data_dir *dir = node->options.dir;
-    bool has_file = rescuing->is_damaged || rescuing->is_unsaved ||
-                    rescuing->file.parts_count > 0 || rescuing->file.left.count > 0;
-    bool must_bar = has_file && dir->format < FORMAT_RESCUE;
-    if (dir->state != DATA_DIR_FORMED || dir->bars_older == must_bar) return;
-    dir->bars_older = must_bar;
-    if (data_dir_mark(dir, dir->state, NULL) != 0) dir->bars_older = !must_bar;
-}
-
 static void end_part(struct rescuing *rescuing)
 {
     rescue_free(rescuing->planner);
@@ -148,7 +134,7 @@ static void begin_part(struct node *node)
     const struct saved_part *part = &rescuing->file.parts[0];
     if (saved_part_event(part, part->count - 1).number <= part->fork)
         finish_part(rescuing);
-    else if (node->options.dir->format >= FORMAT_RESCUE)
+    else if (!node_is_migrating(node))
         rescuing->planner = rescue_new(part->events, part->count, part->fork, RESCUE_ALL);
 }
 
@@ -287,16 +273,10 @@ static void report(struct node *node)
 {
     const struct rescuing *rescuing = &node->rescuing;
     const struct rescue_file *file = &rescuing->file;
-    bool has_format = node->options.dir->format >= FORMAT_RESCUE || !node_is_ready(node);
     if (rescuing->is_damaged) {
         node_healing(node, HEALING_RESCUE, HEALING_STUCK,
                      "%s/RESCUE is damaged. To delete it, run livetea rescue --dismiss on %s.",
                      node_data_path(node), node->options.name);
-    } else if (file->parts_count > 0 && !has_format) {
-        node_healing(node, HEALING_RESCUE, HEALING_WAITS,
-                     "It can bring them back only after the upgrade: run livetea finish-upgrade. "
-                     "To go back instead, stop the node, delete %s/RESCUE, and start it again.",
-                     node_data_path(node));
     } else if (rescuing->planner != NULL) {
         node_healing(node, HEALING_RESCUE, HEALING_REPAIRS,
                      "It brings them back. Lost events: %zu. Sent so far: %" PRIu64 ".",
@@ -337,6 +317,5 @@ void node_rescue_tick(struct node *node, uint64_t now_ms)
             rescue_file_save(&rescuing->file, node_data_path(node), &errmsg) != 0;
         if (rescuing->is_unsaved) log_warn("cannot write a file", "reason=\"%s\"", errmsg.text);
     }
-    bar_older_releases(node);
     report(node);
 }

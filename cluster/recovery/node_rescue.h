@@ -3,8 +3,8 @@
  *   1. It waits until it is ready, and its digests agree with the leader's. A forked node can be
  *      ready for a moment, and would then find every id in its own store.
  *   2. It drops the saved events that the chat has under the same number.
- *   3. From FORMAT_RESCUE on, it sends what the planner plans (rescue.h), one command at a
- *      time. A majority gets the command's files first (files/rescued.c).
+ *   3. It sends what the planner plans (chat/rescue/rescue.h), one command at a time. A majority
+ *      gets the command's files first (files/rescued.c).
  *   4. It replaces the part by the events that are left (node_leftovers.h).
  *
  * After a kill it begins the part again, and the planner skips the ids that the chat has. That also

@@ -15,9 +15,7 @@
  *       replaced descriptions are erased (chat/rooms/room.h); the log has the cursors of webhooks
  *   4   batches and all events have version 4 (chat/command.h, chat/event.h). It selects the rules
  *       that docs/internals/formats.md lists
- *   5   batches and all events have version 5; chat/data_formats.h lists its features
- *   6   likewise, with version 6
- *   7   likewise, with version 7
+ *   5+  batches and all events have the format's number; chat/data_formats.h lists its features
  *
  * The leader switches the format with an entry in the log, either at `livetea finish-upgrade` or by
  * itself (upgrade/upgrade.h). This is allowed once every member has reported that it reads the new

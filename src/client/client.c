@@ -135,7 +135,7 @@ static struct body_keys sign(struct buf *out, struct buf *body, const struct tur
     LOCAL_BUF(salt, 2 * sizeof random);
     LOCAL_BUF(origin, 2 * URL_MAX);
     address_add_origin(&origin, turn->node, false);
-    if (is_exposed(turn) && turn->client->nonce_has_cipher) {
+    if (is_exposed(turn)) {
         crypto_random(random, sizeof random);
         buf_add_hex(&salt, random, sizeof random);
     }
@@ -160,7 +160,7 @@ static bool decrypt(struct client_response *response, const struct body_keys *ke
                     const struct client_request *request)
 {
     bool is_success = response->status < 300;
-    if (response->proof[0] == '\0') return !(is_success && request->is_private);
+    if (response->proof[0] == '\0') return !is_success;
     if (!(is_success && request->range_len > 0) &&
         !signature_verify_response(keys, response->status, buf_slice(&response->body),
                                    slice_from(response->proof)))
@@ -259,7 +259,7 @@ static int ask_signed(const struct turn *turn, const struct client_request *requ
     bool has_nonce = client->nonce[0] != '\0' && strcmp(client->nonce_from, turn->node->url) == 0;
     int rv = has_nonce ? 0 : get_nonce(turn, response, errmsg);
     for (int tries = 1; rv == 0 && client->nonce[0] != '\0'; tries++) {
-        if (request->is_private && is_exposed(turn) && !client->nonce_has_cipher) {
+        if (is_exposed(turn) && !client->nonce_has_cipher) {
             return errmsg_fail(errmsg, ERR_DENIED,
                                "%s cannot encrypt, so others on the network could read this. "
                                "Upgrade that node, run the command on its machine, or use HTTPS",

@@ -19,7 +19,7 @@ int bin_begin_again(struct chat *chat, uint64_t index,
                                   .sender_id = accounts_operator(chat->accounts)->id,
                                   .text = slice_of("yes"),
                                   .at_ms = clock_wall_ms(),
-                                  .format = FORMAT_BIN,
+                                  .format = DATA_FORMAT_NEWEST,
                                   .unseen_up_to = chat->number,
                                   .salt.is_set = true};
         crypto_random(command.salt.bytes, sizeof command.salt.bytes);

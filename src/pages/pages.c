@@ -19,10 +19,9 @@ static void add_asset(struct buf *out, const struct frame *frame, const char *na
         buf_printf(out, "/assets/%s", name);
 }
 
-/* A node of 0.6.0 tells only a page with `tracked` files that it is outdated. */
-static void add_script(struct buf *out, const struct frame *frame, const char *name, bool tracked)
+static void add_script(struct buf *out, const struct frame *frame, const char *name)
 {
-    markup_add(out, tracked ? "<script defer phx-track-static src=\"" : "<script defer src=\"");
+    markup_add(out, "<script defer src=\"");
     add_asset(out, frame, name);
     markup_add(out, "\"></script>\n");
 }
@@ -48,7 +47,7 @@ static void add_words(struct buf *out, const struct frame *frame)
     uint8_t language = frame->language;
     char name[sizeof "words-.js" + LANGUAGE_TAG_MAX];
     snprintf(name, sizeof name, "words-%s.js", languages[language].tag);
-    if (frame->is_about_accounts || frame->session.len > 0) add_script(out, frame, name, false);
+    if (frame->is_about_accounts || frame->session.len > 0) add_script(out, frame, name);
     if (frame->nonce == NULL) return;
     buf_printf(out,
                "<style nonce=\"%s\">:root{--text-new:\"%s\";--text-drop:\"%s\";"
@@ -95,20 +94,19 @@ static void add_head(struct buf *out, const struct frame *frame, struct spans *s
     markup_add(out, "\" type=\"image/svg+xml\">\n<link rel=\"apple-touch-icon\" href=\"");
     add_asset(out, frame, "apple-180.png");
     /* By default browsers request a manifest without the password or cookie of a proxy. */
-    markup_add(
-        out, "\">\n<link rel=\"manifest\" href=\"/assets/manifest.json\" "
-             "crossorigin=\"use-credentials\">\n<link rel=\"stylesheet\" phx-track-static href=\"");
+    markup_add(out, "\">\n<link rel=\"manifest\" href=\"/assets/manifest.json\" "
+                    "crossorigin=\"use-credentials\">\n<link rel=\"stylesheet\" href=\"");
     add_asset(out, frame, "livetea.css");
     markup_add(out, "\">\n");
     if (frame->language != LANGUAGE_ENGLISH) add_stylesheet(out, frame, "translated.css");
     if (frame->is_about_accounts) {
         add_stylesheet(out, frame, "account.css");
-        add_script(out, frame, "account.js", false);
+        add_script(out, frame, "account.js");
     }
     if (frame->session.len > 0) {
-        add_script(out, frame, "phoenix.min.js", true);
-        add_script(out, frame, "phoenix_live_view.min.js", true);
-        add_script(out, frame, "app.js", true);
+        add_script(out, frame, "phoenix.min.js");
+        add_script(out, frame, "phoenix_live_view.min.js");
+        add_script(out, frame, "app.js");
     }
     markup_add(out, "<script src=\""); /* it must run before the page is drawn */
     add_asset(out, frame, "first_keys.js");

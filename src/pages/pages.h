@@ -13,8 +13,7 @@
 #include "pages/page.h"
 
 /* The pages that show no room: name, and a second path or NULL. Each is at /-/NAME, because no room
- * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c.
- * The sidebar of 0.6.0 links to /cluster, so its open pages and bookmarks need that path. */
+ * begins with '-'. To add a page, add a row, and define NAME_page in src/pages/NAME.c. */
 #define PAGE_TABLE(X)      \
     X(home, "/")           \
     X(cluster, "/cluster") \

@@ -184,7 +184,6 @@ void visitor_fill(struct visitor_view *view, const struct visitor *visitor,
         .is_admin = principal->is_admin,
         .node = sidebar->node,
         .is_outdated = visitor->live->reader->is_outdated,
-        .words = route_words(visitor->live->route),
     };
     const struct live_host *host = visitor->live->host;
     uint8_t language = visitor->live->locale.language;

@@ -51,7 +51,6 @@ struct visitor_view {
     size_t suggested_count;
     struct slice chosen_language;    /* its tag, or empty; the page reloads when it changes */
     bool is_outdated;                /* see struct reader */
-    struct slice words;              /* that the page searches for; may be empty */
     struct slice strip, strip_class; /* a notice that the page may set; see strips.heex */
     struct {                         /* for administrators: see health_add_words */
         struct slice words;

@@ -28,7 +28,7 @@ int rejoin_save(const struct rejoin *rejoin, struct errmsg *errmsg)
     buf_append(&bytes, &former->digest, sizeof former->digest);
     wire_put_long_text(&bytes, slice_from(rejoin->voters));
     wire_put_text(&bytes, slice_from(rejoin->node));
-    wire_put_u8(&bytes, 1); /* release 0.6.0 copies it to "private" in VERSION */
+    wire_put_u8(&bytes, 1); /* unused */
     wire_put_u8(&bytes, rejoin->was_empty);
     wire_put_u64(&bytes, rejoin->new_id);
     wire_put_u64(&bytes, rejoin->joined);

@@ -12,8 +12,8 @@
  * backoff, or after Retry-After if that is longer. After 410 Gone this leader stops retrying.
  *
  * Each endpoint's cursor goes into the raft log once a second (store/webhook_cursors.h), and a new
- * leader continues there. A copy travels with the read markers (store/read_markers.h). That is the
- * only place before data format 3, and it brings a follower's `webhooks skip` to the leader.
+ * leader continues there. A copy travels with the read markers (store/read_markers.h). It brings a
+ * follower's `webhooks skip` to the leader.
  *
  * The cursor waits, and the endpoint is stuck, while it names a room that is missing or that its
  * bot cannot read, and while it is held (endpoints.h).

@@ -22,10 +22,10 @@ export const limitProgram = path.join(build, 'tests/bench/bench_limit');
 export const programs = [process.env.LIVETEA_BIN, loadProgram, limitProgram, path.join(build, 'tests/bench/bench_fill')];
 export const isPinned = os.cpus().length >= 2;
 export const nodeCore = '0', loadCore = '1';
-export const OLD_RELEASE = '0.6.0';
+export const OLD_RELEASE = '0.7.0';
 /* Returns the program of that release. The first call builds it. */
 export const oldRelease = () => execFileSync(path.join(top, 'scripts/old-release'), [OLD_RELEASE, 'optimised'], { encoding: 'utf8' }).trim();
-const OLD_FORMAT = '6';
+const OLD_FORMAT = '7';
 
 export const say = text => process.stderr.write(`${text}\n`);
 

@@ -10,7 +10,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { NEWEST_FORMAT } from '../lib/formats.mjs';
+import { NEWEST_FORMAT, OLDEST_FORMAT } from '../lib/formats.mjs';
 import { json } from '../lib/http.mjs';
 import { pause, until, within } from '../lib/wait.mjs';
 import { check, errorNames } from './checker.mjs';
@@ -29,7 +29,6 @@ const UPLOAD_EVERY_MS = 500; // for each node
 const CALM_MS = 3000;
 const CLIENTS_A_NODE = 2;
 const MEMORY_EVERY_MS = 60_000;
-const OLD_FORMAT = 6; // of release 0.6.0
 const rooms = ['tea', 'coffee'];
 process.setMaxListeners(32); // each disk has a listener for the exit
 
@@ -111,7 +110,7 @@ async function statesOf(node) {
 }
 
 const hasFormat = cluster => until('the cluster uses its newest format', async () =>
-  (await cluster.nodes[0].status()).cluster.format === (cluster.isMixed ? OLD_FORMAT : NEWEST_FORMAT));
+  (await cluster.nodes[0].status()).cluster.format === (cluster.isMixed ? OLDEST_FORMAT : NEWEST_FORMAT));
 
 async function settleIn(cluster, history, random, onProblem) {
   const clients = [], watchers = [], streamers = [], known = rooms.map(() => []);
@@ -124,14 +123,12 @@ async function settleIn(cluster, history, random, onProblem) {
     new Watcher({ history, cluster, sub: `s${i}`, at: i, room: rooms[i % 2], localAddress: address(count + i), random, onProblem })));
   for (let i = 0; i < cluster.nodes.length; i++) {
     const by = `robot-${i}`;
-    // The last node always runs this release. 0.6.0 has this route only with accounts.
     const { value, text } = await cluster.nodes.at(-1).admin('POST', '/api/bots', { name: by });
     if (!value?.token) throw new Error(`${by} got no token: ${text}`);
     const robot = { history, cluster, at: i, room: rooms[i % 2], localAddress: address(count + cluster.nodes.length + i), random, onProblem, by, token: value.token };
     clients.push(new Program({ ...robot, sub: `p${i}`, known: known[i % 2], everyMs: (1000 * count) / RATE }));
     clients.push(new Uploader({ ...robot, sub: `f${i}`, known: [], everyMs: UPLOAD_EVERY_MS }));
-    // A node of 0.6.0 drops pieces.
-    if (!cluster.isMixed) streamers.push(new Streamer({ ...robot, sub: `t${i}`, everyMs: (1000 * count) / RATE }));
+    streamers.push(new Streamer({ ...robot, sub: `t${i}`, everyMs: (1000 * count) / RATE }));
   }
   await openStreamRoom(cluster.nodes.at(-1));
   return { clients, watchers, streamers };

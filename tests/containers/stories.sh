@@ -218,7 +218,7 @@ follow_old_compose() {
     only_kari_reads
 }
 
-# Three nodes of release 0.6.0 are upgraded, taken back, and upgraded for good.
+# Three nodes of release 0.7.0 are upgraded, taken back, and upgraded for good.
 story_upgrade() {
     begin_with old
     follow_old_compose
@@ -247,7 +247,7 @@ upgrade_and_write() { # word
     only_kari_reads
 }
 
-# The commands of release 0.6.0 work with today's files, and its volume with today's image.
+# The commands of release 0.7.0 work with today's files, and its volume with today's image.
 story_released() {
     begin_with old
     follow_old 'Start a closed chat' 1

@@ -4,8 +4,13 @@ import fs from 'node:fs';
 /** @param {string} name a path from this folder */
 const read = name => fs.readFileSync(new URL(name, import.meta.url), 'utf8');
 
-export const NEWEST_FORMAT =
-  Number(/DATA_FORMAT_NEWEST = (\d+)/.exec(read('../../src/chat/data_formats.h'))[1]);
+/** @param {string} name */
+const formatCalled = name =>
+  Number(new RegExp(`${name} = (\\d+)`).exec(read('../../src/chat/data_formats.h'))[1]);
+
+export const NEWEST_FORMAT = formatCalled('DATA_FORMAT_NEWEST');
+/** That of the previous release. Older data migrates to it. */
+export const OLDEST_FORMAT = formatCalled('DATA_FORMAT_OLDEST');
 
 /**
  * Returns the folders in tests/fixtures of a format and all later ones.

@@ -20,7 +20,7 @@ export function sectionsOf(name) {
 }
 
 /* by_hand.mjs types these sections of upgrading.md. */
-export const upgrades = ['Upgrade', 'From 0.5.0 or older'];
+export const upgrades = ['Upgrade', 'From 0.6.0 or older'];
 
 /* year.mjs types these. */
 export const changes = ['Change a setting', 'Move to another machine', 'Change the domain name', 'Change an IP address'];

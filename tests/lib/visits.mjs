@@ -165,7 +165,7 @@ export class Visits {
     await tab.sees(texts[0]);
     await tab.page.locator('.jump a').click();
     await until('only the other rooms are unread', async () => {
-      await tab.page.evaluate(() => document.getElementById('gap')?.click()); // 0.6.0 has none
+      await tab.page.evaluate(() => document.getElementById('gap')?.click());
       return !/^\(\d\d/.test(await tab.title);
     });
     const { id: person } = await must(this.node, 'GET /api/me', this.tokens.kari);

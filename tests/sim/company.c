@@ -73,6 +73,25 @@ static void check_groups(struct company *company, const struct command *command)
     }
 }
 
+/* Like mentions_add_active, but in the form that releases before FORMAT_CROWDS have stored. */
+static void add_whole_ids(struct buf *list, const struct command *command,
+                          const struct accounts *accounts, struct slice active)
+{
+    LOCAL_BUF(shortened, MENTION_LIST_MAX);
+    (void)mentions_add_active(&shortened, command, accounts, active);
+    struct slice rest = buf_slice(&shortened);
+    for (struct mention one; mentions_next(&rest, &one);) {
+        LOCAL_BUF(ids, MENTION_LIST_MAX);
+        for (size_t at = 0; one.has_short_ids && at < active.len; at += sizeof(struct sender_id)) {
+            if (memmem(one.ids.at, one.ids.len, active.at + at, MENTION_SHORT_ID) != NULL)
+                buf_append(&ids, active.at + at, sizeof(struct sender_id));
+        }
+        if (one.has_short_ids) one.ids = buf_slice(&ids);
+        one.has_short_ids = false;
+        mentions_add(list, &one);
+    }
+}
+
 /* The first node's accounts may be behind. A node that has not heard of format 4 makes no list. */
 static void resolve(struct buf *list, struct company *company, const struct command *command)
 {
@@ -89,9 +108,11 @@ static void resolve(struct buf *list, struct company *company, const struct comm
                         (struct wording){.number = 0});
     listed.mentions = buf_slice(&found);
     if (chat->number == company->oracle.number) check_groups(company, &listed);
-    mentions_add_active(list, &listed, chat->accounts,
-                        slice_make(active, draw(&company->chance, 4) * sizeof *active),
-                        company->format);
+    struct slice present = slice_make(active, draw(&company->chance, 4) * sizeof *active);
+    if (company->format >= FORMAT_CROWDS)
+        (void)mentions_add_active(list, &listed, chat->accounts, present);
+    else
+        add_whole_ids(list, &listed, chat->accounts, present);
 }
 
 static void submit(struct company *company, unsigned person, struct command command)

@@ -321,8 +321,8 @@ static uint64_t recalled_pulse(const struct computer *computer, const struct com
     return 0;
 }
 
-/* Does its disk end at most a minute after a majority of its voters last heard it? Until an upgrade
- * is finished, a voter may also have heard no pulse at all. */
+/* Does its disk end at most a minute after a majority of its voters last heard it? Until old data
+ * has migrated, a voter may also have heard no pulse at all. */
 static bool has_vouchers(const struct computer *computer)
 {
     const struct simulation *simulation = computer->simulation;

@@ -310,7 +310,8 @@ static void dismiss(void *argument)
     (void)node_rescue_dismiss(computer->node, &count, NULL); /* the next look tries again */
 }
 
-void operator_upgrade(struct simulation *simulation)
+/* Runs finish-upgrade at some time, and again until the leader uses the newest data format. */
+static void finish_upgrade(struct simulation *simulation)
 {
     uint64_t now_ms = simulation->schedule.now_ms;
     unsigned leader = simulation_leader(simulation);
@@ -325,7 +326,7 @@ void operator_upgrade(struct simulation *simulation)
 
 void operator_tend(struct simulation *simulation)
 {
-    operator_upgrade(simulation);
+    finish_upgrade(simulation);
     operator_look(simulation);
     for (unsigned i = 0; i < simulation->count; i++) {
         struct computer *computer = &simulation->computers[i];

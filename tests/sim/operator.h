@@ -24,5 +24,3 @@ void operator_rejoin(struct simulation *simulation, unsigned place);
 void operator_tend(struct simulation *simulation);
 /* Asks some node for a backup. It must have everything that was acknowledged before. */
 void operator_backup(struct simulation *simulation);
-/* Runs finish-upgrade at some time, and again until the leader uses the newest data format. */
-void operator_upgrade(struct simulation *simulation);

@@ -277,7 +277,6 @@ static bool judge(struct simulation *simulation, struct errmsg *errmsg)
 static bool run_and_start(struct simulation *simulation, uint64_t for_ms, struct errmsg *errmsg)
 {
     simulation_run(simulation, for_ms);
-    operator_upgrade(simulation);
     operator_look(simulation);
     for (unsigned i = 0; i < simulation->count; i++) {
         struct computer *computer = &simulation->computers[i];

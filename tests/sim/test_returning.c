@@ -483,23 +483,16 @@ static void a_damaged_file_is_reported_and_kept(void **state)
     assert_false(has_rescue(copy));
 }
 
-static void before_the_upgrade_a_saved_part_waits_and_follows_removals(void **state)
+static void a_rescue_needs_no_finished_upgrade(void **state)
 {
     oldest_reads = DATA_FORMAT_OLDEST;
     begin_losing(3, 8192, false);
     oldest_reads = 0;
-    change(EVENT_MESSAGE_EDITED, 1, "lost words");
     say("a");
     go_on_without_them();
-    bring_back(HEALING_WAITS);
-    WAIT_FOR(strstr(witness->node->healings.of[HEALING_RESCUE].detail, "finish-upgrade") != NULL);
-    assert_true(rescue_has("lost words"));
-    change(EVENT_MESSAGE_REMOVED, 1, "");
-    WAIT_FOR(!rescue_has("lost words"));
-    cluster.oldest_reads = 0;
-    operator_ask(&cluster, CHANGE_FORMAT, copy->place);
-    WAIT_FOR(all_have_reached(HEALING_DONE));
-    assert_chat(" +a ");
+    bring_back(HEALING_DONE);
+    assert_chat("hello +a ");
+    assert_int_equal(witness->dir.format, DATA_FORMAT_OLDEST);
 }
 
 /* ---- files ---- */
@@ -585,8 +578,7 @@ int main(void)
         cmocka_unit_test_teardown(markers_of_the_lost_part_do_not_spread, nodes_end),
         cmocka_unit_test_teardown(what_is_left_stays_and_follows_removals, nodes_end),
         cmocka_unit_test_teardown(a_damaged_file_is_reported_and_kept, nodes_end),
-        PROMISE_WITH("P1", before_the_upgrade_a_saved_part_waits_and_follows_removals, NULL,
-                     nodes_end),
+        PROMISE_WITH("P1", a_rescue_needs_no_finished_upgrade, NULL, nodes_end),
         PROMISE("P1", files_return_with_their_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -252,10 +252,12 @@ static void no_kind_reaches_the_log_of_an_older_format(void **state)
     begin_beside_the_previous_release();
     uint64_t index = leader()->chat.index;
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
-        if (event_kinds[kind].format <= DATA_FORMAT_OLDEST) continue;
+        if (event_kinds[kind].format < DATA_FORMAT_OLDEST) continue;
+        leader()->chat.format = event_kinds[kind].format - 1;
         assert_not_yet(kind, leader()->place);
         assert_not_yet(kind, nodes_follower());
     }
+    leader()->chat.format = DATA_FORMAT_OLDEST;
     assert_int_equal(leader()->chat.index, index);
     assert_int_equal(nodes_write_many(0, 1, "hello"), 2);
     nodes_agree();
@@ -274,6 +276,8 @@ static void forward_unknown_kind_and_message(void *follower)
     frame.at[frame.len - 4] = EVENT_KINDS; /* three zeros follow the kind */
     message_init(&message, "hello");
     command_encode(&frame, &message.request.command);
+    for (int i = 0; i < 2 * 3; i++)
+        wire_put_u64(&frame, 0); /* neither has a credential */
     rpc_send(node->links, node->leadership.leader, RPC_FORWARD, 1, buf_slice(&frame));
 }
 

@@ -1,5 +1,5 @@
 // `scripts/soak idle`: what a signed-in page sends while nobody does anything, beside a page of
-// release 0.6.0. The machines' packet filters count it, so requests of a service worker count too.
+// release 0.7.0. The machines' packet filters count it, so requests of a service worker count too.
 // Fails if the page sends more.
 import { fileOf } from '../../scripts/releases.mjs';
 import { Network, apart, problem } from '../lib/network.mjs';
@@ -13,7 +13,7 @@ if (problem()) throw new Error(problem());
 apart(import.meta.url);
 
 const how = { hasAccounts: true, hasCaddy: route !== 'direct' };
-const template = fileOf('0.6.0', 'deploy/setup.caddy.in');
+const template = fileOf('0.7.0', 'deploy/setup.caddy.in');
 const networks = [await Network.start({ ...how, program: process.env.LIVETEA_OLD_BIN, template }),
   await Network.start({ ...how, hasMachineNames: route === 'names' })];
 for (const network of networks) await network.visit(network.nodes[0], '/lobby', { name: 'Kari' });
@@ -30,7 +30,7 @@ const [old, now] = networks.map(({ nodes }) => {
   const [packets, bytes] = [1, 2].map(at => counters.reduce((sum, one) => sum + Number(one[at]), 0));
   return { packets, bytes, text: `${packets} packets with ${bytes} bytes` };
 });
-console.log(`an idle page in ${seconds} s, ${route}: now ${now.text}; 0.6.0 ${old.text}`);
+console.log(`an idle page in ${seconds} s, ${route}: now ${now.text}; 0.7.0 ${old.text}`);
 const allowed = (old.packets + PHASE) / old.packets;
 const problems = [[now.packets === 0 || old.packets === 0, 'a page sent nothing at all'],
   [now.packets > old.packets + PHASE || now.bytes > old.bytes * allowed, 'it sends more']]

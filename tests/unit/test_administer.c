@@ -235,16 +235,6 @@ static void retired_names_lead_to_their_replacements(void **state)
            "'programs' is retired. Use 'livetea bots'.", NULL);
 }
 
-/* Accounts cannot be switched off again, so only a bot that needs them leads to that advice. */
-static void an_ordinary_bot_is_no_reason_to_enable_accounts(void **state)
-{
-    const char *open = REFUSED("accounts_off", "Run `livetea accounts enable` first.");
-    (void)state;
-    expect(ANSWERS(open), WORDS("bots"), 1, "", "Give -n a node that is upgraded", NULL);
-    expect(ANSWERS(open), WORDS("bots", "remove", "a"), 1, "", "a node that is upgraded", NULL);
-    expect(ANSWERS(open), WORDS("bots", "add", "a", "--app"), 1, "", "accounts enable", NULL);
-}
-
 static void no_hint_suggests_sending_the_token_to_a_proxy(void **state)
 {
     static const char *const rejections[] = {PROXY("401"), PROXY("403")};
@@ -390,7 +380,6 @@ int main(void)
         cmocka_unit_test(a_node_with_the_older_secret_gets_a_signature_made_with_it),
         cmocka_unit_test(an_expired_nonce_is_replaced),
         cmocka_unit_test(retired_names_lead_to_their_replacements),
-        cmocka_unit_test(an_ordinary_bot_is_no_reason_to_enable_accounts),
         cmocka_unit_test(no_hint_suggests_sending_the_token_to_a_proxy),
         cmocka_unit_test(a_server_that_asks_for_no_proof_is_not_trusted),
         cmocka_unit_test(bots_are_listed_added_and_removed),

@@ -280,13 +280,19 @@ static void unknown_keys_are_ignored(void **state)
     assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), 0);
     assert_int_equal(dir.raft_id, 255);
     assert_int_equal(dir.cluster[15], 15);
-    /* Release 0.6.0 is open to everybody without this line, which the file above lacks. */
-    char file[sizeof path + 16];
-    LOCAL_BUF(text, 1024);
-    assert_int_equal(data_dir_mark(&dir, DATA_DIR_FORMING, &errmsg), 0);
-    data_dir_path(&dir, "VERSION", file, sizeof file);
-    assert_int_equal(file_load(file, &text, &errmsg), 0);
-    assert_true(slice_contains(buf_slice(&text), "\nprivate 1\n"));
+    data_dir_close(&dir);
+}
+
+/* Release 0.7.0 wrote this beside a RESCUE, to keep release 0.6.0 out. */
+static void the_actual_format_counts(void **state)
+{
+    (void)state;
+    struct data_dir dir;
+    assert_int_equal(mkdir(path, 0700), 0);
+    put("VERSION", "format 7\nactual 6\nnode tea-1\nid 00000000000000ff\ncluster "
+                   "000102030405060708090a0b0c0d0e0f\nstate forming\n");
+    assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), 0);
+    assert_int_equal(dir.format, 6);
     data_dir_close(&dir);
 }
 
@@ -391,6 +397,7 @@ int main(void)
         TEST(an_invalid_version_is_rejected),
         TEST(each_bad_bit_and_each_cut_of_version_is_damage),
         TEST(unknown_keys_are_ignored),
+        TEST(the_actual_format_counts),
         TEST(the_way_to_join_again_is_reported_with_names_and_paths),
         TEST(files_of_an_interrupted_start_do_no_harm),
     };

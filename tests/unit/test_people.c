@@ -220,14 +220,8 @@ static void a_stored_mistake_is_shown_as_typed_and_ends_with_an_edit(void **stat
 static void here_holds_a_large_company_or_is_refused(void **state)
 {
     (void)state;
-    enum { PEOPLE = 8200, RECOMMENDED = 5000, FEWER = 4000, ID = sizeof(struct sender_id) };
-    static const struct {
-        uint32_t format;
-        size_t people, id_size; /* 0 = they do not fit */
-    } examples[] = {{FORMAT_CROWDS, RECOMMENDED, MENTION_SHORT_ID},
-                    {FORMAT_CROWDS, PEOPLE, 0},
-                    {DATA_FORMAT_OLDEST, FEWER, ID},
-                    {DATA_FORMAT_OLDEST, RECOMMENDED, 0}};
+    enum { PEOPLE = 8200, RECOMMENDED = 5000, ID = sizeof(struct sender_id) };
+    static const size_t examples[] = {RECOMMENDED, PEOPLE};
     struct accounts *accounts = NULL;
     struct sender_id *active = mem_new_array(PEOPLE, sizeof *active);
     struct command command = {.room = slice_of("tea"), .text = slice_of("@here")};
@@ -238,12 +232,11 @@ static void here_holds_a_large_company_or_is_refused(void **state)
     LOCAL_BUF(found, MENTION_LIST_MAX);
     mentions_find(&found, &command, accounts, NULL, (struct wording){.number = 0});
     for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
-        size_t people = examples[i].people, id_size = examples[i].id_size;
+        size_t people = examples[i], id_size = MENTION_SHORT_ID;
         LOCAL_BUF(list, MENTION_LIST_MAX);
         command.mentions = buf_slice(&found);
-        bool fits = mentions_add_active(&list, &command, accounts, slice_make(active, people * ID),
-                                        examples[i].format);
-        assert_int_equal(fits, id_size > 0);
+        bool fits = mentions_add_active(&list, &command, accounts, slice_make(active, people * ID));
+        assert_int_equal(fits, people == RECOMMENDED);
         if (!fits) continue;
         struct mention one;
         struct slice rest = command.mentions = buf_slice(&list);
@@ -251,7 +244,7 @@ static void here_holds_a_large_company_or_is_refused(void **state)
         assert_int_equal(one.kind, MENTION_HERE);
         assert_int_equal(one.ids.len, people * id_size);
         assert_memory_equal(one.ids.at + one.ids.len - id_size, &active[people - 1], id_size);
-        assert_int_equal(command_format(&command), id_size == ID ? FORMAT_MENTIONS : FORMAT_CROWDS);
+        assert_int_equal(command_format(&command), FORMAT_CROWDS);
 
         struct command forwarded;
         LOCAL_BUF(bytes, BATCH_BYTES_MAX);

@@ -728,8 +728,8 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.is_voter);
     assert_int_equal(there->last.files.mount.state, MOUNT_AWAY);
     assert_string_equal(there->last.files.mount.text, "away");
-    /* The previous release ends with the folder of files. */
-    size_t shortest = (size_t)((char *)memmem(buf.at, buf.len, "away", 4) + 4 - buf.at);
+    /* The previous release ends two bytes after the folder of files. */
+    size_t shortest = (size_t)((char *)memmem(buf.at, buf.len, "away", 4) + 4 + 2 - buf.at);
     for (size_t len = shortest; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
                          len == shortest ? 0 : ERR_FORMAT);

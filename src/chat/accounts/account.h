@@ -161,7 +161,7 @@ struct app_lease {     /* which of a bot's sockets gets its events: api/apps/lea
     uint64_t cursor;            /* the app has all envelopes before this position; 0 = it is new */
 };
 
-enum app_events { APP_EVENTS_BASIC, APP_EVENTS_ALL }; /* only release 0.6.0 tells them apart */
+enum app_events { APP_EVENTS_BASIC, APP_EVENTS_ALL }; /* stored; both mark a bot as an app */
 
 enum mail_choice { MAIL_WANTED, MAIL_UNWANTED };    /* about missed messages */
 enum mail_delivery { MAIL_ACCEPTED, MAIL_REFUSED }; /* by the mail server */

@@ -37,17 +37,3 @@ void bot_makers_follow(struct accounts **accounts, const struct event *event)
         kind == EVENT_ROLE_SET || kind == EVENT_TOKEN_SET)
         bot_makers_mark_all(accounts);
 }
-
-bool bot_makers_would_return(const struct accounts *accounts, const struct command *command)
-{
-    const struct account *bot;
-    if (!account_returns_by(accounts_find(accounts, &command->account), command->kind))
-        return false;
-    for (size_t place = 0; (bot = accounts_next(accounts, NULL, NULL, &place)) != NULL;) {
-        const struct credential *token = reading_token(bot);
-        if (token != NULL && token->has_lost_reading &&
-            sender_id_equal(&token->maker, &command->account))
-            return true;
-    }
-    return false;
-}

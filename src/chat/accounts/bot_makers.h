@@ -13,6 +13,3 @@
 void bot_makers_mark_all(struct accounts **accounts);
 /* Updates the marks after the accounts have got this event. */
 void bot_makers_follow(struct accounts **accounts, const struct event *event);
-/* Would the command bring back the maker of a marked token? Before FORMAT_RETURNS no account
- * records that, and the token would read again. */
-bool bot_makers_would_return(const struct accounts *accounts, const struct command *command);

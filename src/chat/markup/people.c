@@ -287,7 +287,7 @@ bool mentions_lack_active(struct slice list)
 }
 
 static void find_active(struct buf *ids, const struct command *command,
-                        const struct accounts *accounts, struct slice active, size_t id_size)
+                        const struct accounts *accounts, struct slice active)
 {
     struct room_id room = room_id_of(command->room);
     for (; active.len > 0; active = slice_skip(active, ID)) {
@@ -296,21 +296,20 @@ static void find_active(struct buf *ids, const struct command *command,
             account_membership(accounts_find(accounts, id), &room);
         if (membership != NULL && (membership->flags & MEMBERSHIP_MUTED) == 0 &&
             !sender_id_equal(id, &command->sender_id))
-            buf_append(ids, id, id_size);
+            buf_append(ids, id, MENTION_SHORT_ID);
     }
 }
 
 bool mentions_add_active(struct buf *list, const struct command *command,
-                         const struct accounts *accounts, struct slice active, uint32_t format)
+                         const struct accounts *accounts, struct slice active)
 {
     LOCAL_BUF(ids, MENTION_LIST_MAX);
-    bool is_short = format >= FORMAT_CROWDS;
-    find_active(&ids, command, accounts, active, is_short ? MENTION_SHORT_ID : ID);
+    find_active(&ids, command, accounts, active);
     struct slice people = buf_slice(&ids), rest = command->mentions;
     for (struct mention one; mentions_next(&rest, &one); mentions_add(list, &one)) {
         if (one.kind != MENTION_HERE) continue;
         one.kind = ids.len > 0 ? MENTION_HERE : MENTION_NOBODY;
-        one.has_short_ids = ids.len > 0 && is_short;
+        one.has_short_ids = ids.len > 0;
         one.ids = people;
         people.len = 0;
     }
@@ -325,7 +324,7 @@ void mentions_resolve(struct buf *list, const struct command *command,
     (void)mentions_find(&found, &by_anybody, accounts, NULL, (struct wording){.number = 0});
     struct command listed = *command;
     listed.mentions = buf_slice(&found);
-    (void)mentions_add_active(list, &listed, accounts, active, DATA_FORMAT_NEWEST);
+    (void)mentions_add_active(list, &listed, accounts, active);
 }
 
 /* ---- showing a list ---- */

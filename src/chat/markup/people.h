@@ -33,10 +33,9 @@ enum chat_rejection mentions_find(struct buf *list, const struct command *comman
 /* Has a list from mentions_find an @here that needs mentions_add_active? */
 bool mentions_lack_active(struct slice list);
 /* Copies the command's list, and adds the active members to @here. `active` has the people who are
- * using the chat, struct sender_id each. `format` is the cluster's data format. Returns false if
- * the members do not fit. */
+ * using the chat, struct sender_id each. Returns false if the members do not fit. */
 bool mentions_add_active(struct buf *list, const struct command *command,
-                         const struct accounts *accounts, struct slice active, uint32_t format);
+                         const struct accounts *accounts, struct slice active);
 /* Both steps for an imported message: without groups, and among all people. It cannot be rejected,
  * so names beyond MENTIONED_MAX stay plain text. */
 void mentions_resolve(struct buf *list, const struct command *command,

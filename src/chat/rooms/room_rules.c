@@ -462,9 +462,11 @@ static enum chat_rejection judge_in_any_format(const struct chat *chat,
     return is_management_kind(kind) ? judge_management(&judging) : CHAT_ACCEPTED;
 }
 
-enum chat_rejection room_judge_audience(const struct accounts *accounts,
-                                        const struct catalog *catalog,
-                                        const struct command *command)
+/* No message creates a room. A guest and an ordinary bot talk only while they share a room, and
+ * only a manager adds a reading bot to a room with guests. */
+static enum chat_rejection judge_audience(const struct accounts *accounts,
+                                          const struct catalog *catalog,
+                                          const struct command *command)
 {
     if (!accounts_enabled(accounts) || is_roomless_kind(command->kind)) return CHAT_ACCEPTED;
     if (command->is_rescued) return CHAT_ACCEPTED; /* the rules of its own time have accepted it */
@@ -482,5 +484,5 @@ enum chat_rejection room_judge(const struct chat *chat, const struct command *co
 {
     enum chat_rejection rejection = judge_in_any_format(chat, command);
     if (rejection != CHAT_ACCEPTED || command->format < FORMAT_AUDIENCES) return rejection;
-    return room_judge_audience(chat->accounts, chat->catalog, command);
+    return judge_audience(chat->accounts, chat->catalog, command);
 }

@@ -15,12 +15,6 @@ enum {
 
 /* Judges a command in a room, after accounts_judge has accepted its sender. */
 enum chat_rejection room_judge(const struct chat *chat, const struct command *command);
-/* The part of room_judge that applies from FORMAT_AUDIENCES on. Until then, the node that takes a
- * command checks it. No message creates a room. A guest and an ordinary bot talk only while they
- * share a room, and only a manager adds a reading bot to a room with guests. */
-enum chat_rejection room_judge_audience(const struct accounts *accounts,
-                                        const struct catalog *catalog,
-                                        const struct command *command);
 /* Is it an ordinary bot whose token was made to read? Through it, a guest could learn about all
  * public rooms. `account` may be NULL. */
 bool room_is_reading_bot(const struct account *account);

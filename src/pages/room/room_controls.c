@@ -173,9 +173,6 @@ static void take_part(void *owner, const struct part *part)
         misses->has_writer = true;
     }
     if (!is_unreached || is_outside) return;
-    const struct account *alike =
-        accounts_find_alike(misses->accounts, misses->writer, part_name(part));
-    if (account_is_bot(alike)) return; /* before data format 4, it reads its name in the text */
     add_name(misses, part->text);
     const struct live *live = misses->live;
     struct group group = group_find(page_catalog(live->host), page_account(live), part_name(part));

@@ -7,14 +7,12 @@ import { promisify } from 'node:util';
 import { program, run } from '../../lib/cluster.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { goOffline } from '../../lib/offline.mjs';
-import { fromRelease } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
 import {
   Guest as Browser,
   addPerson,
   ask,
-  enable,
   must,
   operate,
   password,
@@ -218,22 +216,6 @@ describe('a new login', { skip }, () => {
       password,
     });
     assert.equal(asNew.value.error, 'login_taken');
-  });
-
-  test('a login changes only after an upgrade is finished', async t => {
-    const { cluster: older } = await fromRelease('format-6', 'alone');
-    const { node: upgraded } = await Site.open(t, older);
-    await upgraded.start().ready();
-    await enable(older);
-    const session = await addPerson(older, 'maja');
-    const rename = () =>
-      ask(upgraded, 'POST /api/accounts/maja/login', older.token(), { login: 'max' });
-    const login = async () => (await must(upgraded, 'GET /api/me', session)).login;
-    assert.equal(await refusalOf(rename()), 'not_yet');
-    assert.equal(await login(), 'maja');
-    await older.finishUpgrade();
-    await until('the login is changed', async () => (await rename()).status === 200);
-    assert.equal(await login(), 'max');
   });
 
   test('a backup and an export have the values that change while they are read', async t => {

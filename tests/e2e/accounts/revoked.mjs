@@ -12,7 +12,7 @@ import { deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
 const messages = '/api/rooms/lobby/messages';
-const oldProgram = programOf('0.6.0');
+const oldProgram = programOf('0.7.0');
 
 /* Starts three nodes behind relays. The first one leads, and runs `program` if that is given. */
 async function start(t, program) {
@@ -125,7 +125,7 @@ test('revoked sessions and tokens write nothing under a leader of this release',
 );
 
 test(
-  'revoked sessions and tokens write nothing under a leader of 0.6.0',
+  'revoked sessions and tokens write nothing under a leader of 0.7.0',
   { ...limit, skip: !oldProgram && noOldRelease },
   t => race(t, oldProgram),
 );

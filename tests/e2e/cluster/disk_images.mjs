@@ -9,7 +9,6 @@ import { Cluster, differences, freePorts, Node } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
 import { boot, bootImage, copyDisk, havePulses, takeImage } from '../../lib/images.mjs';
 import { admit } from '../../lib/members.mjs';
-import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -267,32 +266,4 @@ test('P12: a node ends if a clone has taken its place', limit, async t => {
   await clone.ready();
   assert.equal(await original.start().end(), 3, original.logTail());
   assert.ok(original.log().includes(`hears tea-2=${clone.address}. Switch one of the two off`));
-});
-
-test('release 0.6.0 vouches, and takes no harm from PULSE', limit, async t => {
-  const release = programOf('0.6.0');
-  if (!release) return t.skip(noOldRelease);
-  const cluster = await Cluster.prepare(short);
-  t.after(() => cluster.down());
-  const [dead, node, other] = cluster.nodes;
-  for (const one of cluster.nodes) Object.assign(one, { program: release }).start();
-  await cluster.ready();
-  await node.post('tea', 'in 0.6.0');
-  await dead.kill();
-  const texts = ['in 0.6.0'];
-  for (const [one, program, text] of [
-    [node, undefined, 'beside 0.6.0'],
-    [other, undefined, 'upgraded'],
-    [node, release, 'back'],
-    [node, undefined, 'upgraded again'],
-  ]) {
-    await one.stop();
-    boot(Object.assign(one, { program }));
-    await until(`${text} is accepted`, () => one.isReady());
-    await one.post('tea', text);
-    texts.push(text);
-  }
-  dead.start();
-  await allHave(cluster, texts);
-  for (const one of cluster.nodes) assert.doesNotMatch(one.log(), /damaged|older copy/);
 });

@@ -202,7 +202,6 @@ describe('P12: a member that has lost its data', { concurrency: 3 }, () => {
     await reading;
     assert.deepEqual([...seen].sort(), [401, 503]);
     assert.deepEqual(inodes(), before);
-    assert.match(version(two), /^private 1$/m);
     await Promise.all([one.kill(), two.kill()]);
     assert.equal((await download(three, url, { token })).text, 'leaves');
   });

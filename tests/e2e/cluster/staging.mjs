@@ -11,7 +11,7 @@ import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
-const oldProgram = programOf('0.6.0');
+const oldProgram = programOf('0.7.0');
 
 /**
  * Starts three nodes with a message, and makes a backup.
@@ -100,7 +100,7 @@ systemd.recv(100)`;
     assert.match(fs.readFileSync(path.join(node.dataDir, 'VERSION'), 'utf8'), /state formed/);
   });
 
-  for (const [production, program] of [['production'], ['production of 0.6.0', oldProgram]]) {
+  for (const [production, program] of [['production'], ['production of 0.7.0', oldProgram]]) {
     const options = { ...limit, skip: program === null && noOldRelease };
 
     test(`${production} holds no election when three copies start beside it`, options, async t => {

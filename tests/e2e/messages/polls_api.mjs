@@ -196,7 +196,7 @@ describe('on three nodes', () => {
 });
 
 test(
-  'older and imported messages never become polls, and a restore keeps polls',
+  'imported messages never become polls, and a restore keeps polls',
   limit,
   async t => {
     const { cluster } = await fromRelease('format-6', 'alone', { options: ['--chat-rate', '0'] });
@@ -207,26 +207,19 @@ test(
     let kari = await addPerson(cluster, 'kari');
     const send = async text =>
       `${MESSAGES}/${(await must(node, `POST ${MESSAGES}`, kari, { text })).number}`;
-    const [OLDER, NEWER] = [`🗳️ Older?${OPTIONS}`, `🗳️☑️ Newer?${OPTIONS}`];
+    const POLL = `🗳️☑️ Which ones?${OPTIONS}`;
     const shown = async text => {
       const { messages } = await must(node, `GET ${MESSAGES}`, kari);
       const message = messages.find(one => one.text === text);
       return [message.poll?.closed, ...reactionsOf(message)];
     };
 
-    const older = await send(OLDER);
-    for (const digit of ['1️⃣', '2️⃣']) await must(node, `PUT ${reactionAt(older, digit)}`, kari);
-    assert.equal(await refusal(node, `PUT ${older}/vote`, kari, { options: [1] }), '409 not_yet');
-    await cluster.finishUpgrade();
-    const newer = await until('polls work', async () => {
-      const { value } = await ask(node, `PUT ${older}/vote`, kari, { options: [1] });
-      return value.error === 'vote_invalid' && send(NEWER);
-    });
-    await must(node, `PUT ${newer}/vote`, kari, { options: [2, 3] });
-    await must(node, `PUT ${newer}/vote`, await addPerson(cluster, 'ola'), { options: [3] });
+    const poll = await send(POLL);
+    await must(node, `PUT ${poll}/vote`, kari, { options: [2, 3] });
+    await must(node, `PUT ${poll}/vote`, await addPerson(cluster, 'ola'), { options: [3] });
     const onlyVoter = await addPerson(cluster, 'mei');
-    await must(node, `PUT ${newer}/vote`, onlyVoter, { options: [1] });
-    await must(node, `PATCH ${newer}`, kari, { closed: true });
+    await must(node, `PUT ${poll}/vote`, onlyVoter, { options: [1] });
+    await must(node, `PATCH ${poll}`, kari, { closed: true });
     const votes = ['1️⃣ 1', '2️⃣ 1', '3️⃣ 2'];
     await becomes(async () => (await site.read()).at(-1).type, 'poll_closed');
     const [, backup] = await site.backUp();
@@ -239,8 +232,7 @@ test(
     run('restore', backup, '--data-dir', node.dataDir);
     await node.start().ready();
     kari = await signIn(node, 'kari');
-    assert.deepEqual(await shown(OLDER), [undefined, '1️⃣ 1', '2️⃣ 1']);
-    assert.deepEqual(await shown(NEWER), [true, ...votes]);
+    assert.deepEqual(await shown(POLL), [true, ...votes]);
     await node.stop();
 
     run('export', 'slack', backup, site.at('of-mei'), '--person', 'mei');
@@ -253,7 +245,6 @@ test(
     site.import([site.at('left')]);
     await node.start().ready();
     kari = await site.claim('kari');
-    assert.deepEqual(await shown(OLDER), [undefined, '1️⃣ 1', '2️⃣ 1']);
-    assert.deepEqual(await shown(NEWER), [undefined, ...votes]);
+    assert.deepEqual(await shown(POLL), [undefined, ...votes]);
   },
 );

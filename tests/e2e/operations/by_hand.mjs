@@ -6,6 +6,7 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { pack, repack } from '../../lib/deb.mjs';
+import { OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { Guide, sectionsOf, upgrades } from '../../lib/guide.mjs';
 import { postJson, request } from '../../lib/http.mjs';
 import { apart, lab, problem } from '../../lib/machines.mjs';
@@ -194,9 +195,9 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
   }
 
   test('Upgrade: from the previous release, back, and up again, while people write', limit, async t => {
-    release = programOf('0.6.0');
+    release = programOf('0.7.0');
     if (!release) return t.skip(noOldRelease);
-    await installOld('0.6.0');
+    await installOld('0.7.0');
     const programs = async () => [...new Set(await Promise.all(guide.machines.map(machine => machine.must('sha256sum /usr/bin/livetea'))))];
     const [old] = await programs();
     const [up, back, finish] = guide.sections.get('Upgrade');
@@ -215,14 +216,14 @@ else if (apart(import.meta.url)) describe('the way by hand', () => {
     });
   });
 
-  test('From 0.5.0 or older: all nodes stop, and migrate their data', limit, async t => {
+  test('From 0.6.0 or older: all nodes stop, and migrate their data', limit, async t => {
     if (!release) return t.skip(noOldRelease);
-    await installOld('0.5.0');
+    await installOld('0.6.0');
     const tea = named('tea-1');
     await until('it takes a message', async () => (await tea.run('livetea send lobby old --as Kari')).code === 0);
-    await guide.follow('From 0.5.0 or older');
+    await guide.follow('From 0.6.0 or older');
     assert.deepEqual(await texts(tea), ['old']);
-    assert.equal((await status(tea)).cluster.format, 6);
+    assert.equal((await status(tea)).cluster.format, OLDEST_FORMAT);
   });
 
   test('every command was run', () => {

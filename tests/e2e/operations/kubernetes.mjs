@@ -1,10 +1,8 @@
 // Types docs/kubernetes.md, with plain processes in place of pods (lib/kubernetes.mjs).
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { commitOf } from '../../../scripts/releases.mjs';
-import { program, run, top } from '../../lib/cluster.mjs';
+import { program, run } from '../../lib/cluster.mjs';
 import { download, sendFiles } from '../../lib/files.mjs';
 import { Kubernetes, instruction, objectsOf } from '../../lib/kubernetes.mjs';
 import { blocksOf, commandsOf } from '../../lib/manual.mjs';
@@ -245,26 +243,18 @@ test('an old volume also keeps its history if the new chat has no event yet', as
   assert.equal(await historyIn(dataOf(kube, third)), history);
 });
 
-const oldProgram = programOf('0.6.0');
+const oldProgram = programOf('0.7.0');
 
-test('the files apply over those of 0.6.0', { skip: !oldProgram && noOldRelease }, async t => {
+test('an upgrade from 0.7.0 keeps the chat', { skip: !oldProgram && noOldRelease }, async t => {
   const kube = await Kubernetes.prepare(t);
-  const oldFile = execFileSync('git', ['show', `${commitOf('0.6.0')}:deploy/kubernetes.yaml`], {
-    cwd: top,
-    encoding: 'utf8',
-  });
-  const oldStart = start.replace(' -f deploy/kubernetes-backup.yaml', '');
   kube.image = oldProgram;
-  kube.edit = () => oldFile.replace(/(image: \S+):\S+/, '$1:old');
-  const check = await moveIn(kube, await kube.type(oldStart));
+  kube.edit = text => text.replace(/(image: \S+):\S+/g, '$1:old');
+  const check = await moveIn(kube, await kube.type(start));
 
   kube.image = program;
   kube.edit = text => text;
-  await kube.type(
-    `kubectl apply -f deploy/kubernetes-backup.yaml\n${recipe('Copy the backups out')}`,
-  );
   await kube.type(recipe('Upgrade'));
-  await until('the format is new', async () => (await kube.pods[0].status()).cluster.format > 6);
+  await until('the format is new', async () => (await kube.pods[0].status()).cluster.format > 7);
   await kube.type(replace);
   await allVote(kube, 3);
   await check();

@@ -100,7 +100,7 @@ test('warnings and devices, which nodes keep in English', async () => {
       `${path} shows ${pattern}`,
       async () => assert.match((await kari.open(path)).html, pattern) ?? true,
     );
-  // Nodes of release 0.6.0 send and recognise exactly these sentences.
+  // Nodes of release 0.7.0 send and recognise exactly these sentences.
   const sends = (name, advice = '') =>
     becomes(
       async () => (await operate(cluster, 'GET /status')).members[0].bot_warnings,

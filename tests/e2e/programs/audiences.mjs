@@ -1,9 +1,10 @@
 // Tests that no post creates a room or goes to another one, and that a bot's access ends with its
-// reason. Each case runs in a new chat, and in one of release 0.6.0 whose upgrade is not finished.
+// reason. Each case runs in a new chat, and in one that has migrated from release 0.6.0.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AppSocket } from '../../lib/app_socket.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
+import { OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { formatOf, noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, ask, enable, must, operate, signIn } from '../../lib/team.mjs';
@@ -49,7 +50,7 @@ for (const isUpgrade of [false, true]) {
       audit = (await as('POST /api/rooms', { name: 'audit', private: true })).room;
       for (const room of ['hr', 'audit', 'deploys']) await post(hasty, room);
       await restart(undefined);
-      assert.equal(formatOf(node) === 6, isUpgrade);
+      assert.equal(formatOf(node) === OLDEST_FORMAT, isUpgrade);
     });
     after(() => cluster.down());
 
@@ -174,7 +175,7 @@ for (const isUpgrade of [false, true]) {
         await until('the app is disconnected', () => app.code !== undefined);
 
         const back = await ask(node, comeBack[0], kari, comeBack[1]);
-        assert.deepEqual(refusal(back), isUpgrade ? [409, 'not_yet'] : [200, undefined]);
+        assert.deepEqual(refusal(back), [200, undefined]);
         await assertWritesOnly();
         await restart(undefined);
         await assertWritesOnly();
@@ -213,7 +214,6 @@ for (const isUpgrade of [false, true]) {
 
     test('a token whose maker left before the last start never reads', limit, async () => {
       assert.deepEqual(refusal(await read(early)), [403, 'write_only']);
-      if (isUpgrade) await cluster.finishUpgrade();
       await as('POST /api/accounts/eva/activate');
       await restart(undefined);
       assert.deepEqual(refusal(await read(early)), [403, 'write_only']);

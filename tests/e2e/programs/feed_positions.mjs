@@ -8,7 +8,6 @@ import { test } from 'node:test';
 import { Cluster, program, top } from '../../lib/cluster.mjs';
 import { assertError } from '../../lib/http.mjs';
 import { keepOldDisk } from '../../lib/old_disk.mjs';
-import { fromRelease } from '../../lib/old_release.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import {
@@ -177,17 +176,6 @@ test('a node that lags does not report that the history has gone back', limit, a
     return (one.isRenumbered || one.texts.length > 0) && one;
   });
   assert.deepEqual([answer.texts, answer.isRenumbered], [['last'], false]);
-});
-
-test('positions are only numbers while a node of 0.6.0 may get them', limit, async t => {
-  const { cluster } = await fromRelease('format-6', 'alone');
-  t.after(() => cluster.down());
-  const [node] = cluster.nodes;
-  await node.start().ready();
-  const newest = async () => (await read(node, cluster.token(), FEED, 'after=now')).position;
-  assert.match(await newest(), /^\d+$/);
-  await cluster.finishUpgrade();
-  await until('they have checks', async () => /^\d+-\d+-[0-9a-f]+$/.test(await newest()));
 });
 
 const followers = {

@@ -10,10 +10,10 @@ import { download, sendFiles } from '../../lib/files.mjs';
 import { assertError } from '../../lib/http.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { NodeClock } from '../../lib/node_clock.mjs';
-import { fromRelease, noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { story } from '../../lib/story.mjs';
-import { Guest, addPerson, ask, enable, must, operate, startTeam } from '../../lib/team.mjs';
+import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -179,23 +179,6 @@ test('a history with an emptied bin can be imported, and renumbered by a merge',
   await site.start();
   const last = type => site.events.findLast(one => one.type === type && one.room === acme);
   assert.equal(parseInt(last('room_deleted').text), last('room_binned').number);
-});
-
-alone('before the upgrade is finished, the page only archives', limit, async t => {
-  const { cluster: old } = await fromRelease('format-6', 'alone');
-  t.after(() => old.down());
-  const [one] = old.nodes;
-  await one.start().ready();
-  await enable(old);
-  const token = await addPerson(old, 'boss', { role: 'admin' });
-  const admin = await new Guest(one).signIn('boss');
-  await admin.open('/-/rooms/ops');
-  assert.match((await admin.post({ do: 'bin' })).html, /only archives the room/);
-  assert.match((await admin.post({ do: 'bin', confirm: 'true' })).html, /This room is archived/);
-  const refused = await old.cli(['delete-room', 'ops', '--bin', '--yes']);
-  assert.match(refused.err, /upgrade/);
-  const { rooms } = await must(one, 'GET /api/rooms', token);
-  assert.equal(rooms.find(({ room }) => room === 'ops').binned, false);
 });
 
 const release = programOf('0.6.0');

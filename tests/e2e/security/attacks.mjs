@@ -12,7 +12,6 @@ import { attribute, tags, textOf } from '../../lib/html.mjs';
 import { cookieOf, json, postJson, raw, request, statusOf } from '../../lib/http.mjs';
 import { Page, Refused, Socket, View, topic, visit } from '../../lib/phoenix.mjs';
 import { RawSocket, TEXT, frame } from '../../lib/raw_socket.mjs';
-import { editVersion } from '../../lib/version_file.mjs';
 import { deadline, slow, until, within } from '../../lib/wait.mjs';
 
 let cluster, node;
@@ -136,15 +135,10 @@ describe('identity', () => {
     assert.ok(!shown.out.includes(`:${node.clusterPort}`));
   });
 
-  test('S-38 a node is private by default, also if its VERSION does not say so', async () => {
+  test('S-38 a node is private by default', async () => {
     const tea = await another([]);
     assert.equal((await request(`${tea.url}/metrics`, { headers: { via: 'x' } })).status, 401);
     assert.match(tea.log(), /only this machine may read .*http\.inside/);
-    assert.equal(await tea.stop(), 0);
-    editVersion(tea, text => text.replace('private 1\n', ''));
-    tea.start();
-    await tea.ready();
-    assert.equal((await request(`${tea.url}/metrics`, { headers: { via: 'x' } })).status, 401);
   });
 
   test('S-3 cookies that are forged, too long, repeated or of another kind are ignored', async () => {

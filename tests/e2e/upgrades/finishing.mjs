@@ -1,21 +1,16 @@
 // An upgrade finishes by itself after three days and a backup, and not before.
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { test } from 'node:test';
 import { Cluster } from '../../lib/cluster.mjs';
-import { NEWEST_FORMAT } from '../../lib/formats.mjs';
-import { assertLinksStayDead, startMailTeam } from '../../lib/mail_team.mjs';
+import { NEWEST_FORMAT, OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { NodeClock } from '../../lib/node_clock.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
-import { Page } from '../../lib/phoenix.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, enable } from '../../lib/team.mjs';
-import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
-import { joinAt, tell } from '../../lib/walk.mjs';
 
-const old = programOf('0.6.0');
+const old = programOf('0.7.0');
 const options = { timeout: deadline(180_000), skip: NodeClock.skip || (!old && noOldRelease) };
 const DAY = 24 * 60; // minutes
 
@@ -56,7 +51,7 @@ test('an upgrade finishes after three days and a backup, and not before', option
       await becomes(async () => (await node.status()).upgrade?.waits_for, reason);
     await cluster.leader();
     await pause(1500);
-    assert.deepEqual(await formats(), [6, 6, 6]);
+    assert.deepEqual(await formats(), Array(3).fill(OLDEST_FORMAT));
     assert.equal(await one.metric(`livetea_upgrade_waits{for="${reason}"}`), 1);
   }
 
@@ -98,35 +93,4 @@ test('an upgrade finishes after three days and a backup, and not before', option
   await becomes(formats, Array(3).fill(NEWEST_FORMAT));
   assert.equal((await one.status()).upgrade, null);
   assert.doesNotMatch(await adminPage(), /New features/);
-});
-
-test('until then too, a mailed link stays dead after a deactivation', options, async t => {
-  const team = await startMailTeam({ program: old });
-  t.after(() => tearDown(team.cluster, team.server));
-  const [node] = team.cluster.nodes;
-  await node.stop();
-  node.program = undefined;
-  await node.start().ready();
-  await assertLinksStayDead(team);
-  assert.equal((await node.status()).cluster.format, 6);
-});
-
-test("until then, a page's poll is refused, and a program's is a message", options, async t => {
-  const cluster = await Cluster.prepare({ nodes: 1 });
-  t.after(() => cluster.down());
-  const [node] = cluster.nodes;
-  await Object.assign(node, { program: old }).start().ready();
-  await node.post('lobby', 'from the old release');
-  await node.stop();
-  await Object.assign(node, { program: undefined }).start().ready();
-  const text = '🗳️ Lunch?\n1️⃣ Soup\n2️⃣ Salad';
-  const view = await joinAt(node, await Page.open(node.url, '/', { name: 'Kari' }), '/');
-  const reply = await until('the node decides', async () => {
-    const { response } = await tell(view, 'say', { id: randomUUID(), room: '/lobby', text });
-    return !response.wait && response;
-  });
-  await view.close();
-  assert.equal((await node.status()).cluster.format, 6);
-  assert.match(reply.refused ?? 'it was sent', /finish-upgrade/);
-  assert.ok((await node.post('lobby', text)).number);
 });

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import { run, top } from '../../lib/cluster.mjs';
+import { OLDEST_FORMAT as MIGRATED } from '../../lib/formats.mjs';
 import { request } from '../../lib/http.mjs';
 import {
   fixtures,
@@ -22,8 +23,7 @@ import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
 const options = ['--chat-rate', '0'];
-const previous = programOf('0.6.0');
-const MIGRATED = 6; // the newest format that 0.6.0 reads
+const previous = programOf('0.7.0');
 const killAtSync =
   process.env.LIVETEA_KILL_AT_SYNC ?? `${top}/build/dev/tests/lib/libkill_at_sync.so`;
 
@@ -104,7 +104,7 @@ for (const format of formats) {
 
     const needsPrevious = { ...limit, skip: !previous && noOldRelease };
     if (format <= MIGRATED) {
-      test('release 0.6.0 takes the migrated data back', needsPrevious, async t => {
+      test('release 0.7.0 takes the migrated data back', needsPrevious, async t => {
         const chat = await open(t, fixture, 'alone');
         const node = await chat.cluster.nodes[0].start().ready();
         assert.equal(await node.stop(), 0);

@@ -1,32 +1,50 @@
-// Open pages during a rolling upgrade from 0.6.0, and on the way back. A page of 0.6.0 keeps
-// working and offers to reload. A page of this release works at 0.6.0 too, and reloads itself.
+// Open pages during a rolling upgrade from 0.7.0, and on the way back. A page of either release
+// works at the nodes of the other, offers to reload, and reloads itself.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
-import { request } from '../../lib/http.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
-import { Page } from '../../lib/phoenix.mjs';
 import { story } from '../../lib/story.mjs';
 import { enable } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
-const old = programOf('0.6.0');
+const old = programOf('0.7.0');
 const limit = { timeout: deadline(90_000) };
-const test = story('open pages go through an upgrade from 0.6.0, and back', {
+const test = story('open pages go through an upgrade from 0.7.0, and back', {
   ...limit,
   skip: old === null && noOldRelease,
 });
 
-let cluster, browser, oldPage, clusterPage, newPage, oldFiles;
+let cluster, browser, oldPage, newPage;
 after(() => tearDown(browser, cluster), limit);
 
-async function visit(name, path) {
-  const tab = await browser.visit(cluster.nodes[0].url, path, { name, team: cluster });
-  tab.expectsLoss().expected.push(/ERR_CONNECTION_REFUSED/);
+/* The page reloads itself after this time without input. */
+const setIdleTime = (tab, ms) =>
+  tab.page.evaluate(time => {
+    window.livetea.Reload.IDLE_MS = time;
+  }, ms);
+
+async function visit(name, draft) {
+  const tab = await browser.visit(cluster.nodes[0].url, '/lobby', { name, team: cluster });
+  tab.expectsLoss().expected.push(/ERR_CONNECTION_REFUSED|status of 404|Refused to execute/);
+  await tab.type(draft);
   await tab.mark();
+  await setIdleTime(tab, Infinity);
   return tab;
+}
+
+/* No node has the page's rarely used scripts any more. */
+async function assertReloads(tab, draft) {
+  const response = tab.page.waitForResponse(/rare_viewer\.js/);
+  await tab.page.evaluate(() => void window.livetea.rare('viewer'));
+  assert.equal((await response).status(), 404);
+  await setIdleTime(tab, 0);
+  await until('the page has reloaded itself', () => tab.loads > tab.loadsAtMark);
+  await tab.connected();
+  await becomes(() => tab.text, draft);
+  assert.equal(await offer(tab).count(), 0);
 }
 
 /* Restarts these nodes in turn with `program`, which is this release if undefined. */
@@ -71,7 +89,7 @@ async function use(tab, word, draft) {
   await tab.assertSamePage();
 }
 
-test('pages open at 0.6.0', async () => {
+test('pages open at 0.7.0', async () => {
   browser = await Browser.start();
   cluster = await Cluster.prepare({ nodes: 3, options: ['--chat-rate', '0'] });
   for (const node of cluster.nodes) {
@@ -79,24 +97,15 @@ test('pages open at 0.6.0', async () => {
     node.start(['--http-public-url', node.url]);
   }
   await cluster.ready();
-  const [{ url }] = cluster.nodes;
   await until('the first node knows the addresses of all', async () => {
     const { members } = await cluster.nodes[0].status();
     return members.length === 3 && members.every(({ http }) => http);
   });
-  const { html } = await Page.open(url, '/');
-  const { text: script } = await request(`${url}/assets/app.js`);
-  const rare = [...script.matchAll(/"(\w+)":"[0-9a-f]{16}"/g)].map(([, name]) => name);
-  assert.ok(rare.includes('viewer'));
-  oldFiles = [...html.match(/\/assets\/[\w.-]+/g), ...rare.map(name => `/assets/rare_${name}.js`)];
-
   await enable(cluster);
-  oldPage = await visit('Kari', '/lobby');
-  clusterPage = await visit('Kari', '/cluster'); // its sidebar leads there
-  await oldPage.type('sencha');
+  oldPage = await visit('Kari', 'sencha');
 });
 
-test('a page of 0.6.0 works while the releases are mixed', async () => {
+test('a page of 0.7.0 works while the releases are mixed', async () => {
   await roll(cluster.nodes.slice(0, 2));
   await use(oldPage, 'sencha', 'matcha');
 });
@@ -105,61 +114,21 @@ test('it works after the upgrade, and offers to reload', async () => {
   await roll(cluster.nodes.slice(2));
   await offer(oldPage).waitFor();
   await use(oldPage, 'matcha', 'oolong');
-  await offer(clusterPage).waitFor();
-  await clusterPage.assertSamePage();
 });
 
-test('it gets its rarely used scripts from this release', async () => {
-  const { page } = oldPage;
-  const [node] = cluster.nodes;
-  for (const file of oldFiles) assert.equal((await request(node.url + file)).status, 200, file);
-  assert.equal(await page.evaluate(() => window.liveteaRare?.quotes), undefined);
-  const id = await page.locator('#messages > li', { hasText: 'sencha' }).getAttribute('id');
-  await oldPage.box.fill(`${node.url}/lobby/${id.slice(2)}`);
-  await oldPage.box.press('Enter');
-  await page.locator('.linked', { hasText: 'sencha' }).waitFor();
-  await act(oldPage, 'matcha', 'More actions', 'Remind me');
-  await page
-    .locator('dialog[open]')
-    .getByRole('button', { name: /Tomorrow/ })
-    .click();
-  await page.locator('dialog[open]').waitFor({ state: 'hidden' });
-  await oldPage.box.fill('oolong');
+test('it runs no script of this release, and reloads itself', async () => {
+  await assertReloads(oldPage, 'oolong');
+  await oldPage.close();
 });
 
-test('its button reloads it', async () => {
-  newPage = await browser.visit(cluster.nodes[0].url, '/lobby', { name: 'Ola', team: cluster });
-  newPage.expectsLoss().expected.push(/ERR_CONNECTION_REFUSED|status of 404|Refused to execute/);
-  await newPage.type('assam');
-  await newPage.mark();
-  await newPage.page.evaluate(() => {
-    window.livetea.Reload.IDLE_MS = Infinity;
-  });
-  await offer(clusterPage).click();
-  await until('the page is loaded again', () => clusterPage.loads > clusterPage.loadsAtMark);
-  await clusterPage.connected();
-  assert.equal(await offer(clusterPage).count(), 0);
-  await clusterPage.close();
-});
-
-test('both pages work after the way back', async () => {
-  await roll(cluster.nodes, old);
+test('a page of this release works on the way back', async () => {
+  newPage = await visit('Ola', 'assam');
+  await roll(cluster.nodes.slice(0, 2), old);
+  await use(newPage, 'assam', 'ceylon');
+  await roll(cluster.nodes.slice(2), old);
   await offer(newPage).waitFor();
-  await use(oldPage, 'oolong', '');
-  assert.equal(await offer(oldPage).count(), 0);
-  await use(newPage, 'assam', 'a last draft');
+  await use(newPage, 'ceylon', 'a last draft');
 });
 
-test('the page of this release runs no script of 0.6.0, and reloads itself', async () => {
-  const { page } = newPage;
-  const response = page.waitForResponse(/rare_viewer\.js/);
-  await page.evaluate(() => void window.livetea.rare('viewer'));
-  assert.equal((await response).status(), 404);
-  await page.evaluate(() => {
-    window.livetea.Reload.IDLE_MS = 0;
-  });
-  await until('the page has reloaded itself', () => newPage.loads > newPage.loadsAtMark);
-  await newPage.connected();
-  await becomes(() => newPage.text, 'a last draft');
-  assert.equal(await offer(newPage).count(), 0);
-});
+test('it runs no script of 0.7.0, and reloads itself', () =>
+  assertReloads(newPage, 'a last draft'));

@@ -1,4 +1,4 @@
-// A node is upgraded in a cluster that still uses data format 5, which this release does not serve.
+// A node is upgraded in a cluster that still uses data format 6, which this release does not serve.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -10,7 +10,7 @@ import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
-const [tooOld, previous] = ['0.5.0', '0.6.0'].map(release => programOf(release));
+const [tooOld, previous] = ['0.6.0', '0.7.0'].map(release => programOf(release));
 const options = { timeout: deadline(120_000), skip: !(tooOld && previous) && noOldRelease };
 
 const texts = async node => (await node.events()).map(event => event.text);
@@ -50,7 +50,7 @@ function filesOf(dir, prefix = '') {
   return files;
 }
 
-test('beside 0.5.0, a node exits, names the step, and keeps its data', options, async t => {
+test('beside 0.6.0, a node exits, names the step, and keeps its data', options, async t => {
   const cluster = await startTooOld(t);
   const [one, , three] = cluster.nodes;
   assert.equal(await three.stop(), 0);
@@ -59,7 +59,7 @@ test('beside 0.5.0, a node exits, names the step, and keeps its data', options, 
   const before = filesOf(three.dataDir);
 
   assert.equal(await Object.assign(three, { program: undefined }).start().end(), 3);
-  assert.match(three.log(), /before 0\.6\.0\. Upgrade all nodes to 0\.6\.0 first, or stop all/);
+  assert.match(three.log(), /before 0\.7\.0\. Upgrade all nodes to 0\.7\.0 first, or stop all/);
   assert.deepEqual(filesOf(three.dataDir), before);
   assert.equal((await cluster.standing()).term, standing.term);
 
@@ -67,7 +67,7 @@ test('beside 0.5.0, a node exits, names the step, and keeps its data', options, 
   await becomes(() => texts(three), ['before', 'meanwhile']);
 });
 
-test('beside an unfinished upgrade to 0.6.0, a node waits for finish-upgrade', options, async t => {
+test('beside an unfinished upgrade to 0.7.0, a node waits for finish-upgrade', options, async t => {
   const cluster = await startTooOld(t);
   const [one, , three] = cluster.nodes;
   for (const node of cluster.nodes) await (await restart(node, previous)).ready();
@@ -81,6 +81,6 @@ test('beside an unfinished upgrade to 0.6.0, a node waits for finish-upgrade', o
 
   await outputOf(cluster.cli(['finish-upgrade', '-n', three.url]));
   await three.ready();
-  await becomes(() => Promise.all(cluster.nodes.map(formatOf)), [6, 6, 6]);
+  await becomes(() => Promise.all(cluster.nodes.map(formatOf)), [7, 7, 7]);
   await becomes(() => texts(three), ['before', 'meanwhile']);
 });

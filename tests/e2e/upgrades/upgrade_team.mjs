@@ -1,4 +1,4 @@
-// A team's cluster goes from release 0.6.0 to this one, node by node, and back.
+// A team's cluster goes from release 0.7.0 to this one, node by node, and back.
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -7,10 +7,10 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { AppSocket } from '../../lib/app_socket.mjs';
+import { makeToken } from '../../lib/assistant.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster, differences, run } from '../../lib/cluster.mjs';
-import { NEWEST_FORMAT } from '../../lib/formats.mjs';
-import { request } from '../../lib/http.mjs';
+import { NEWEST_FORMAT, OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { transferTo } from '../../lib/members.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
@@ -19,27 +19,9 @@ import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(180_000) };
-const old = programOf('0.6.0');
-const oldFormat = 6; // the newest that it reads
+const old = programOf('0.7.0');
 
-// With accounts, a stranger would be refused anyway. The chat begins with 0.5.0, so that this
-// release migrates it, and has to write the file VERSION that 0.6.0 then reads.
-test('after going back, a chat without accounts still hides its feed and metrics', {
-  ...limit, skip: !old && noOldRelease,
-}, async t => {
-  const cluster = await Cluster.prepare({ nodes: 1 }), [node] = cluster.nodes;
-  t.after(() => cluster.down());
-  const headers = { 'x-forwarded-for': '192.0.2.7' };
-  for (const program of [programOf('0.5.0'), undefined, old]) {
-    await Object.assign(node, { program }).start().ready();
-    await node.post('lobby', 'hello');
-    for (const where of ['/api/events', '/metrics'])
-      assert.equal((await request(`${node.url}${where}`, { headers })).status, 401, where);
-    assert.equal(await node.stop(), 0, node.logTail());
-  }
-});
-
-describe('a rolling upgrade from 0.6.0 under load', { skip: !old && noOldRelease }, () => {
+describe('a rolling upgrade from 0.7.0 under load', { skip: !old && noOldRelease }, () => {
   let cluster, one, two, three, kari, eve, ola, thread, writing, browser, signedIn;
   let isWriting = true;
   const sent = []; // the texts that Kari's nodes have acknowledged
@@ -111,6 +93,7 @@ describe('a rolling upgrade from 0.6.0 under load', { skip: !old && noOldRelease
     const tab = await signedIn.shift().open(`${node.url}/pages`);
     tabs.push(tab.expectsLoss());
     await tab.mark();
+    await tab.page.evaluate(() => { window.livetea.Reload.IDLE_MS = Infinity; });
     await tab.type('draft');
   }
 
@@ -235,6 +218,23 @@ describe('a rolling upgrade from 0.6.0 under load', { skip: !old && noOldRelease
     await openPage(two);
   });
 
+  test('access is taken away before the upgrade is finished', limit, async () => {
+    const ida = await addPerson(cluster, 'ida', { role: 'admin' });
+    const { id } = await makeToken(two, ida);
+    await must(two, 'POST /api/bots', ida, { name: 'reader', read: true });
+    await must(two, 'POST /api/rooms', kari, { name: 'vault', private: true, members: ['ida'] });
+    await must(two, `DELETE /api/me/tokens/${id}`, ida);
+    await must(two, 'DELETE /api/rooms/vault/members/ida', kari);
+    for (const role of ['member', 'guest'])
+      await operate(cluster, 'POST /api/accounts/ida/role', { role });
+    for (const act of ['reset', 'deactivate']) await operate(cluster, `POST /api/accounts/ida/${act}`);
+    await operate(cluster, 'DELETE /api/bots/reader');
+    await operate(cluster, 'DELETE /api/accounts/ida', { confirm: true });
+    await cluster.level();
+    assert.equal((await ask(three, 'GET /api/me', ida)).status, 401);
+    assert.deepEqual(formats(), Array(3).fill(OLDEST_FORMAT));
+  });
+
   test('a node can go back, though it has saved its projections', limit, async () => {
     await change(two, old, () => {
       assert.ok(fs.existsSync(path.join(two.dataDir, 'projections')));
@@ -251,26 +251,22 @@ describe('a rolling upgrade from 0.6.0 under load', { skip: !old && noOldRelease
   });
 
   test('finish-upgrade waits for that node, and names it', limit, async () => {
-    await allKnow(oldFormat);
+    await allKnow(OLDEST_FORMAT);
     await transferTo(cluster, one);
     const { code, err } = await cluster.cli(['finish-upgrade', '-n', one.url]);
     assert.equal(code, 1);
     assert.match(err, new RegExp(`${two.name} has not reported .* format ${NEWEST_FORMAT}`));
-    assert.deepEqual((await sameHistory()).filter(event => event.v > oldFormat), []);
-    assert.deepEqual(formats(), Array(3).fill(oldFormat));
+    assert.deepEqual((await sameHistory()).filter(event => event.v > OLDEST_FORMAT), []);
+    assert.deepEqual(formats(), Array(3).fill(OLDEST_FORMAT));
     const { out } = await cluster.cli(['status', '-n', one.url, '-o', 'table']);
     assert.match(out, new RegExp(`waits until ${two.name} runs the new release`));
   });
 
-  test('sharing cluster.finish_upgrade waits too, and 0.6.0 starts with it', limit, async () => {
-    const share = () => one.admin('PATCH', 'settings', { 'cluster.finish_upgrade': 'by_hand' });
-    assert.equal((await share()).value.error, 'not_yet');
+  test('cluster.finish_upgrade can be shared through 0.7.0', limit, async () => {
+    const { status } = await two.admin('PATCH', 'settings', { 'cluster.finish_upgrade': 'by_hand' });
+    assert.equal(status, 200);
     await change(two, undefined);
-    await allKnow(NEWEST_FORMAT);
-    assert.equal((await share()).status, 200);
     await becomes(async () => (await two.status()).upgrade.waits_for, 'by_hand');
-    await change(two, old);
-    await change(two, undefined);
   });
 
   test('finish-upgrade switches all nodes', limit, async () => {
@@ -280,7 +276,7 @@ describe('a rolling upgrade from 0.6.0 under load', { skip: !old && noOldRelease
     await changeAccount(two);
   });
 
-  test('then nothing is lost or doubled, and 0.6.0 rejects the data', limit, async () => {
+  test('then nothing is lost or doubled, and 0.7.0 rejects the data', limit, async () => {
     await change(three, undefined);
     isWriting = false;
     await writing;
