@@ -58,7 +58,8 @@ int membership_question_decode(struct membership_question *question, struct slic
         question->log_end.term = wire_get_u64(&wire);
         question->log_end.index = wire_get_u64(&wire);
     }
-    return wire.failed || version != MEMBERSHIP_VERSION || question->id == 0 ? ERR_FORMAT : 0;
+    if (wire.failed || wire.rest.len > 0) return ERR_FORMAT;
+    return version != MEMBERSHIP_VERSION || question->id == 0 ? ERR_FORMAT : 0;
 }
 
 void membership_response_encode(struct buf *out, const struct membership_response *response)
@@ -104,7 +105,7 @@ int membership_response_decode(struct membership_response *response, struct slic
     response->claims_history = !wire.failed && wire.rest.len >= sizeof response->first_digest;
     if (response->claims_history)
         wire_copy(&wire, &response->first_digest, sizeof response->first_digest);
-    return wire.failed ? ERR_FORMAT : 0;
+    return wire.failed || wire.rest.len > 0 ? ERR_FORMAT : 0;
 }
 
 /* ---- deciding ---- */

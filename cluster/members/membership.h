@@ -28,7 +28,16 @@
  *              | only with claims_history: digest of the first event 16
  *
  * Before each is its length u32, at most MEMBERSHIP_BYTES_MAX. A long text begins with its length
- * in two bytes. New fields go to the end.
+ * in two bytes.
+ *
+ * Both formats are closed: a new field needs a new MEMBERSHIP_VERSION. The decoders recognize the
+ * optional parts by the remaining length alone, and reject any bytes that are left over. They
+ * cannot detect appended bytes that give the length of another valid form, and misread them:
+ *
+ *   a question without optional parts    16, 40 or 56 more bytes
+ *   a question with only a log           24 or 40 more bytes
+ *   a question with only is_healing      16 more bytes
+ *   an answer without claims_history     16 more bytes
  *
  * Pure; node_join.c sends and receives.
  */

@@ -63,8 +63,6 @@ static void a_question_arrives_as_it_was_asked(void **state)
     assert_memory_equal(heard.cluster, question.cluster, sizeof heard.cluster);
     assert_int_equal(heard.joined, question.joined);
     assert_string_equal(heard.self, question.self);
-    buf_add_char(&buf, 'n'); /* a newer node may say more */
-    assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)), 0);
 }
 
 static void a_healing_node_only_appends_to_its_question(void **state)
@@ -108,6 +106,69 @@ static void an_answer_arrives_as_it_was_given(void **state)
         assert_string_equal(heard.members[i].self, response.members[i].self);
     }
     assert_string_equal(heard.error_message, response.error_message);
+}
+
+/* Releases send these sizes. If one changes, so must MEMBERSHIP_VERSION. */
+enum { QUESTION_BYTES = 56, HEALING_BYTES = 40, LOG_END_BYTES = 16 };
+enum { RESPONSE_BYTES = 129, PROBED_BYTES = 22, CLAIM_BYTES = 16 };
+enum { APPENDED_MAX = 100 };
+
+static size_t question_size(bool is_healing, bool has_log)
+{
+    return QUESTION_BYTES + (is_healing ? HEALING_BYTES : 0U) + (has_log ? LOG_END_BYTES : 0U);
+}
+
+static bool is_size_of_a_question(size_t size)
+{
+    return size == question_size(false, false) || size == question_size(false, true) ||
+           size == question_size(true, false) || size == question_size(true, true);
+}
+
+/* Appended bytes pass only if they give the size of another form (membership.h). */
+static void a_question_has_a_fixed_size_and_takes_no_new_field(void **state)
+{
+    (void)state;
+    for (unsigned form = 0; form < 4; form++) {
+        struct membership_question question = a_question(), heard;
+        bool has_log = (form & 1) != 0;
+        question.is_healing = (form & 2) != 0;
+        if (has_log) question.log_end = (struct log_end){.term = 3, .index = 70};
+        buf_reset(&buf);
+        membership_question_encode(&buf, &question);
+        assert_int_equal(buf.len, question_size(question.is_healing, has_log));
+        assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)), 0);
+        assert_int_equal(heard.is_healing, question.is_healing);
+        assert_memory_equal(&heard.log_end, &question.log_end, sizeof heard.log_end);
+        for (size_t appended = 1; appended <= APPENDED_MAX; appended++) {
+            buf_add_char(&buf, 'n');
+            assert_int_equal(membership_question_decode(&heard, buf_slice(&buf)),
+                             is_size_of_a_question(buf.len) ? 0 : ERR_FORMAT);
+        }
+    }
+}
+
+/* Appended bytes pass only if they look like the claim of a history. */
+static void a_response_has_a_fixed_size_and_takes_no_new_field(void **state)
+{
+    (void)state;
+    for (unsigned form = 0; form < 4; form++) {
+        struct membership_response response = an_answer(), heard;
+        bool is_probed = (form & 1) != 0;
+        response.verdict = is_probed ? MEMBERSHIP_PROBED : MEMBERSHIP_FOREIGN;
+        response.claims_history = (form & 2) != 0;
+        snprintf(response.self, sizeof response.self, "tea-1=10.0.0.11:7000");
+        size_t unclaimed = RESPONSE_BYTES + (is_probed ? PROBED_BYTES : 0U);
+        buf_reset(&buf);
+        membership_response_encode(&buf, &response);
+        assert_int_equal(buf.len, unclaimed + (response.claims_history ? CLAIM_BYTES : 0U));
+        assert_int_equal(membership_response_decode(&heard, buf_slice(&buf)), 0);
+        assert_int_equal(heard.claims_history, response.claims_history);
+        for (size_t appended = 1; appended <= APPENDED_MAX; appended++) {
+            buf_add_char(&buf, 'n');
+            assert_int_equal(membership_response_decode(&heard, buf_slice(&buf)),
+                             buf.len == unclaimed + CLAIM_BYTES ? 0 : ERR_FORMAT);
+        }
+    }
 }
 
 static void cut_at_any_byte_it_is_none(void **state)
@@ -244,6 +305,8 @@ int main(void)
         TEST(a_question_arrives_as_it_was_asked),
         TEST(a_healing_node_only_appends_to_its_question),
         TEST(an_answer_arrives_as_it_was_given),
+        TEST(a_question_has_a_fixed_size_and_takes_no_new_field),
+        TEST(a_response_has_a_fixed_size_and_takes_no_new_field),
         TEST(cut_at_any_byte_it_is_none),
         TEST(what_is_no_line_of_text_is_refused),
         TEST(flipped_bytes_do_no_harm),
