@@ -321,6 +321,44 @@ static void somebody_who_has_become_a_guest_gets_no_lost_room(void **state)
     assert_false(is_member(fixture, PRIVATE_KEY, LISA));
 }
 
+static void an_erased_person_gets_no_lost_room(void **state)
+{
+    struct fixture *fixture = begin(state);
+    uint64_t fork = fixture->count;
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED,
+                people_body(1U << KARI | 1U << LISA));
+    lose_after(fixture, fork);
+    must_act(fixture, KARI, EVENT_ACCOUNT_ERASED, LISA, "");
+    expect_rescue(fixture, "members_added ", "");
+    assert_true(is_member(fixture, PRIVATE_KEY, KARI));
+    assert_false(is_member(fixture, PRIVATE_KEY, LISA));
+}
+
+static void a_lost_account_does_not_keep_others_out_of_a_room(void **state)
+{
+    struct fixture *fixture = begin(state);
+    uint64_t fork = fixture->count;
+    add_person(fixture, NEWCOMER, "member", "nils");
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBERS_ADDED,
+                people_body(1U << LISA | 1U << NEWCOMER));
+    lose_after(fixture, fork);
+    expect_rescue(fixture, "members_added ", "account_created login_set ");
+    assert_true(is_member(fixture, PRIVATE_KEY, LISA));
+}
+
+static void a_removed_member_neither_follows_nor_saves_a_message_again(void **state)
+{
+    struct fixture *fixture = begin(state);
+    uint64_t message = SAY(PRIVATE_KEY, OLA, "secret");
+    act_on(fixture, message, PER, EVENT_THREAD_FOLLOWED, "yes");
+    act_on(fixture, message, PER, EVENT_LATER_SET, "2000000");
+    act_on(fixture, message, OLA, EVENT_LATER_SET, "3000000");
+    lose_after(fixture, message);
+    must_act_in(fixture, PRIVATE_KEY, OLA, EVENT_MEMBER_REMOVED, ONLY(PER));
+    expect_rescue(fixture, "later_set ", "");
+    assert_true(event_with(fixture, "3000000").is_rescued);
+}
+
 static void access_narrows_first_and_earlier_messages_return(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -676,6 +714,39 @@ static void the_longer_part_finishes_a_stream_that_a_shorter_has_sent(void **sta
     expect_rescue(fixture, "message_edited ", "");
 }
 
+/* A bot streams "draft" and ends with "finished". Returns the command that erases the piece. */
+static struct command finish_a_stream(struct fixture *fixture)
+{
+    struct command change = {.sender = slice_of("alarm")};
+    sender_id_of_bot(&change.sender_id, change.sender);
+    change.about = say_in_tea(fixture, change);
+    change.about_seq = decoded(fixture->events[change.about - 1]).seq;
+    change.kind = EVENT_TEXT_APPENDED;
+    change.text = slice_of("draft");
+    say_in_tea(fixture, change);
+    change.kind = EVENT_MESSAGE_EDITED;
+    change.text = slice_of("finished");
+    say_in_tea(fixture, change);
+    change.kind = EVENT_PIECES_ERASED;
+    change.text = slice_of("");
+    return change;
+}
+
+/* A lost stream returns as an ordinary message, which has no pieces. */
+static void pieces_are_erased_again_only_where_the_chat_has_them(void **state)
+{
+    struct fixture *fixture = *state;
+    team_ms = 1000;
+    struct command erasure = finish_a_stream(fixture);
+    uint64_t fork = fixture->count;
+    say_in_tea(fixture, erasure);
+    say_in_tea(fixture, finish_a_stream(fixture));
+    lose_after(fixture, fork);
+    assert_true(shows(fixture, "draft"));
+    expect_rescue(fixture, "pieces_erased message_sent ", "");
+    assert_false(shows(fixture, "draft"));
+}
+
 static void the_planner_waits_for_the_store_and_lists_a_refusal(void **state)
 {
     struct fixture *fixture = begin(state);
@@ -870,6 +941,9 @@ int main(void)
         RESCUE_TEST(lost_votes_return_before_their_closing),
         RESCUE_TEST(a_lost_message_of_an_older_format_does_not_become_a_poll),
         RESCUE_TEST(somebody_who_has_become_a_guest_gets_no_lost_room),
+        RESCUE_TEST(an_erased_person_gets_no_lost_room),
+        RESCUE_TEST(a_lost_account_does_not_keep_others_out_of_a_room),
+        RESCUE_TEST(a_removed_member_neither_follows_nor_saves_a_message_again),
         RESCUE_TEST(access_narrows_first_and_earlier_messages_return),
         RESCUE_TEST(what_the_lost_part_took_back_leaves_only_its_revocations),
         RESCUE_TEST(a_new_room_is_made_again_and_never_merged),
@@ -884,6 +958,7 @@ int main(void)
         RESCUE_TEST(a_shorter_part_sends_nothing_after_the_longer),
         RESCUE_TEST(the_longer_part_takes_back_what_a_shorter_sends_at_any_moment),
         RESCUE_TEST(the_longer_part_finishes_a_stream_that_a_shorter_has_sent),
+        RESCUE_TEST(pieces_are_erased_again_only_where_the_chat_has_them),
         RESCUE_TEST(the_planner_waits_for_the_store_and_lists_a_refusal),
         RESCUE_TEST(a_lost_cancellation_comes_first_and_a_lost_schedule_is_paused),
         RESCUE_TEST(a_lost_cancellation_holds_although_its_turn_is_taken),
