@@ -12,7 +12,7 @@
 
 static struct zones *zones;
 static struct config config;
-static bool is_date_unconfirmed, is_restored, has_lapsed_role;
+static bool is_date_unconfirmed, is_restored, has_lapsed_role, is_account_missing;
 static uint64_t id; /* of the last schedule that an action was about */
 
 static int64_t time_of(const char *text)
@@ -27,7 +27,7 @@ static struct fixture *begin(void **state, const char *now)
     begin_team(*state);
     team_format = FORMAT_SCHEDULES;
     team_ms = time_of(now);
-    is_date_unconfirmed = is_restored = has_lapsed_role = false;
+    is_date_unconfirmed = is_restored = has_lapsed_role = is_account_missing = false;
     config.chat.restrictions.mention_all = 0;
     return *state;
 }
@@ -65,6 +65,7 @@ static const char *use(struct fixture *fixture, const struct action *action, con
 {
     struct principal actor = principal_of(account_of_person(&fixture->chat, OLA));
     if (has_lapsed_role) actor.is_admin = false;
+    if (is_account_missing) actor.id = id_of_person(LISA);
     struct task *task = task_new(&actor);
     LOCAL_BUF(text, CHAT_TEXT_MAX);
     store_the_rest(fixture);
@@ -265,6 +266,55 @@ static void a_repeat_returns_from_a_wrong_date(void **state)
     assert_int_equal(listed(fixture)->due_ms, time_of("2027-03-03T09:00:00Z"));
 }
 
+static void a_message_that_was_not_sent_keeps_its_time(void **state)
+{
+    struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
+    use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
+    team_ms = time_of("2027-03-01T12:00:00Z");
+    assert_int_equal(run_send_jobs(fixture), 0);
+    assert_int_equal(listed(fixture)->failure, CHAT_LATE);
+    assert_true(listed(fixture)->is_told);
+    assert_int_equal(listed(fixture)->due_ms, time_of("2027-03-01T09:00:00Z"));
+}
+
+static void nothing_is_sent_for_somebody_whom_the_provider_has_refused(void **state)
+{
+    struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
+    uint64_t proof = account_of_person(&fixture->chat, OLA)->proof_number;
+    must_act(fixture, OLA, EVENT_IDENTITY_LINKED, OLA,
+             body_of("%llu https://id.example ola", (unsigned long long)proof));
+    use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
+    must_act(fixture, OLA, EVENT_PROVIDER_REFUSED, OLA, "");
+    team_ms = time_of("2027-03-01T09:00:00Z");
+    assert_int_equal(run_send_jobs(fixture), 0);
+    assert_int_equal(listed(fixture)->failure, CHAT_DEACTIVATED);
+}
+
+/* The leader rejects the message of a deactivated person, but a late repeat sends no message. */
+static void a_deactivated_persons_repeat_stops_even_if_it_is_late(void **state)
+{
+    struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
+    use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
+    team_ms = time_of("2027-03-01T12:00:00Z");
+    assert_int_equal(run_send_jobs(fixture), 0);
+    assert_int_equal(listed(fixture)->failure, CHAT_DEACTIVATED);
+    must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
+    team_ms = time_of("2027-03-02T09:00:00Z");
+    assert_int_equal(run_send_jobs(fixture), 0);
+}
+
+/* task_plan does not check that its tables have the actor's account. */
+static void somebody_whose_account_is_missing_has_no_schedule(void **state)
+{
+    struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
+    use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
+    is_account_missing = true;
+    assert_string_equal(use_on_last(fixture, &action_schedule_cancel, ""),
+                        chat_rejection_code(CHAT_NO_SCHEDULE));
+    assert_non_null(listed(fixture));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -276,6 +326,10 @@ int main(void)
         STORE_TEST(a_paused_schedule_goes_on_when_it_is_confirmed),
         STORE_TEST(a_paused_schedule_can_be_changed_although_its_time_was_sent),
         STORE_TEST(other_rules_for_a_zone_do_not_double_a_day),
+        STORE_TEST(a_message_that_was_not_sent_keeps_its_time),
+        STORE_TEST(nothing_is_sent_for_somebody_whom_the_provider_has_refused),
+        STORE_TEST(a_deactivated_persons_repeat_stops_even_if_it_is_late),
+        STORE_TEST(somebody_whose_account_is_missing_has_no_schedule),
         STORE_TEST(a_repeat_returns_from_a_wrong_date)};
     if (zones_load(&zones, NULL, NULL) != 0) return 1;
     int failures = cmocka_run_group_tests(tests, NULL, NULL);
