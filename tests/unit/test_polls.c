@@ -205,6 +205,20 @@ static void reactions_leave_room_for_every_option(void **state)
     EXPECT(CHAT_REACTIONS_FULL, KARI, EVENT_REACTION_CHANGED, "+🍵"); /* her faces stay */
 }
 
+static void a_full_option_leaves_the_others_open(void **state)
+{
+    static const struct sender_id voters[REACTION_PEOPLE_MAX];
+    const struct event message = {
+        .kind = EVENT_MESSAGE_SENT, .version = FORMAT_POLLS, .body = slice_of(MULTIPLE)};
+    struct changes changes = {.reactions_count = 1};
+    changes.reactions[0] = (struct reaction){
+        .emoji = votes_digit(0), .people = REACTION_PEOPLE_MAX, .ids = (const char *)voters};
+    struct command with_full = command_of(*state, KARI, EVENT_VOTE_SET, "1,2");
+    struct command others = command_of(*state, KARI, EVENT_VOTE_SET, "2,3");
+    assert_int_equal(poll_judge(&message, &changes, &with_full), CHAT_REACTIONS_FULL);
+    assert_int_equal(poll_judge(&message, &changes, &others), CHAT_ACCEPTED);
+}
+
 static void a_vote_that_the_closing_overtakes_is_refused(void **state)
 {
     struct fixture *fixture = begin(state, FORMAT_POLLS, SINGLE);
@@ -275,6 +289,7 @@ int main(void)
         STORE_TEST(several_answers_are_replaced_together),
         STORE_TEST(only_votes_change_the_options),
         STORE_TEST(reactions_leave_room_for_every_option),
+        STORE_TEST(a_full_option_leaves_the_others_open),
         STORE_TEST(a_vote_that_the_closing_overtakes_is_refused),
         STORE_TEST(an_older_message_is_not_a_poll),
         STORE_TEST(an_edit_makes_no_poll),
