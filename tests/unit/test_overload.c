@@ -258,6 +258,20 @@ static void a_short_pause_within_a_burst_is_not_the_capacity(void **state)
         assert_true(is_accepted(&world.asked[i]));
 }
 
+/* Quick responses to a few commands do not show how many the leader can take. */
+static void a_burst_after_a_quiet_time_does_not_swamp_the_leader(void **state)
+{
+    (void)state;
+    while (world.now_ms < 20 * 1000) {
+        ask(OTHER_PROGRAM); /* half of the capacity */
+        step();
+    }
+    for (int i = 0; i < 2 * RATE; i++)
+        ask(FLOODER);
+    finish();
+    assert_in_range(world.longest_queue, 1, RATE * ELECTION_MS / 1000);
+}
+
 /* Each write takes all that has gathered during the one before. */
 static void a_slow_disk_is_no_overload(void **state)
 {
@@ -366,6 +380,7 @@ int main(void)
         TEST(many_clients_leave_places_for_a_new_one),
         TEST(nothing_is_refused_during_a_pause_or_after_it),
         TEST(a_short_pause_within_a_burst_is_not_the_capacity),
+        TEST(a_burst_after_a_quiet_time_does_not_swamp_the_leader),
         TEST(a_slow_disk_is_no_overload),
         TEST(a_held_command_is_not_sent_when_an_earlier_copy_is_dropped),
         TEST(a_held_repeat_is_not_sent_to_a_new_leader_and_ends_unknown),
