@@ -4,7 +4,7 @@
 #include "base/crypto.h"
 #include "chat/permissions.h"
 
-int bin_begin_again(struct chat *chat, uint64_t index,
+int bin_begin_again(struct chat *chat, uint64_t index, uint32_t format,
                     int (*add)(void *owner, struct shared *bytes), void *owner)
 {
     int rv = 0;
@@ -19,7 +19,7 @@ int bin_begin_again(struct chat *chat, uint64_t index,
                                   .sender_id = accounts_operator(chat->accounts)->id,
                                   .text = slice_of("yes"),
                                   .at_ms = clock_wall_ms(),
-                                  .format = DATA_FORMAT_NEWEST,
+                                  .format = format,
                                   .unseen_up_to = chat->number,
                                   .salt.is_set = true};
         crypto_random(command.salt.bytes, sizeof command.salt.bytes);

@@ -279,7 +279,8 @@ int fresh_dir_finish(struct fresh_dir *dir, struct errmsg *errmsg)
 {
     uint8_t cluster[16];
     crypto_random(cluster, sizeof cluster);
-    int rv = bin_begin_again(&dir->chat, 0, add_event, &(struct adding){dir, errmsg});
+    int rv = bin_begin_again(&dir->chat, 0, DATA_FORMAT_NEWEST, add_event,
+                             &(struct adding){dir, errmsg});
     if (rv == 0) rv = flush(dir, errmsg);
     if (rv == 0) rv = event_store_rebind(dir->store, cluster, errmsg);
     markers_fit(dir->markers, &dir->chat);

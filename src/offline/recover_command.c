@@ -319,7 +319,9 @@ static int take_up(struct recover *recover)
     if (rv == 0 || rv == ERR_CLOSED) rv = flush(recover);
     recover->taken = recover->chat.number - recover->meta.number;
     if (rv == 0) rv = convert_bots(recover);
-    if (rv == 0) rv = bin_begin_again(&recover->chat, recover->index, add_event, recover);
+    if (rv == 0)
+        rv = bin_begin_again(&recover->chat, recover->index, recover->dir.format, add_event,
+                             recover);
     shared_unref_all(recover->events, recover->count);
     mem_free(recover->events);
     return rv;

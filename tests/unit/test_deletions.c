@@ -129,9 +129,9 @@ static void the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_i
     struct event_reader *reader = begin_reading(fixture);
     assert_int_equal(sweep_expired(sweep, reader, team_ms), 0);
     event_reader_close(reader);
-    assert_true(sweep->count == 1 && sweep->chores[0].about == before + 901);
-    aim_at(sweep->chores[0].about, 0);
-    must_act_in(fixture, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, sweep->chores[0].text);
+    assert_true(sweep->count == 1 && sweep->commands[0].about == before + 901);
+    aim_at(sweep->commands[0].about, 0);
+    must_act_in(fixture, "tea", OPERATOR, EVENT_MESSAGES_EXPIRED, sweep->commands[0].text);
     mem_free(sweep);
     store_the_rest(fixture);
     check_through_restarts(fixture, has_same_deletions);
@@ -171,16 +171,16 @@ static void a_deleted_room_loses_its_members_names_and_texts(void **state)
     check_through_restarts(fixture, has_same_deletions);
 }
 
-/* Returns the first chore at this time, or zeros. */
-static struct chore chore_at(struct fixture *fixture, int64_t now_ms)
+/* Returns the first command at this time, or zeros. */
+static struct sweep_command command_at(struct fixture *fixture, int64_t now_ms)
 {
     struct sweep *sweep = mem_new(sizeof *sweep);
     struct event_reader *reader = begin_reading(fixture);
     assert_int_equal(sweep_expired(sweep, reader, now_ms), 0);
     event_reader_close(reader);
-    struct chore chore = sweep->chores[0];
+    struct sweep_command command = sweep->commands[0];
     mem_free(sweep);
-    return chore;
+    return command;
 }
 
 static void a_room_that_leaves_the_bin_at_the_last_moment_stays_whole(void **state)
@@ -195,8 +195,8 @@ static void a_room_that_leaves_the_bin_at_the_last_moment_stays_whole(void **sta
     EXPECT(CHAT_ARCHIVED, "tea", KARI, EVENT_ROOM_ARCHIVED, "no");
     store_the_rest(fixture);
     check_through_restarts(fixture, has_same_deletions);
-    assert_string_equal(chore_at(fixture, team_ms + bin_ms - 1).text, "");
-    struct chore first = chore_at(fixture, team_ms + bin_ms);
+    assert_string_equal(command_at(fixture, team_ms + bin_ms - 1).text, "");
+    struct sweep_command first = command_at(fixture, team_ms + bin_ms);
     assert_int_equal(first.kind, EVENT_ROOM_DELETED);
     EXPECT(CHAT_REMOVED, "tea", OPERATOR, EVENT_ROOM_DELETED, first.text); /* a wrong clock */
     team_ms += bin_ms;
@@ -206,7 +206,7 @@ static void a_room_that_leaves_the_bin_at_the_last_moment_stays_whole(void **sta
     EXPECT(CHAT_REMOVED, "tea", OPERATOR, EVENT_ROOM_DELETED, first.text);
     store_the_rest(fixture);
     team_ms += bin_ms;
-    struct chore second = chore_at(fixture, team_ms);
+    struct sweep_command second = command_at(fixture, team_ms);
     must_act_in(fixture, "tea", OPERATOR, EVENT_ROOM_DELETED, second.text);
     EXPECT(CHAT_NO_ROOM, "tea", KARI, EVENT_ROOM_BINNED, "no");
     store_the_rest(fixture);
@@ -232,7 +232,8 @@ static void the_bin_begins_again_in_a_history_that_is_longer_than_the_window(voi
     must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_SENT, "hello");
     uint64_t last = must_act_in(fixture, "tea", KARI, EVENT_ROOM_BINNED, "yes");
     dedup_reset(&fixture->chat.window, last + 1);
-    assert_int_equal(bin_begin_again(&fixture->chat, 0, read_number, &number), 0);
+    assert_int_equal(bin_begin_again(&fixture->chat, 0, DATA_FORMAT_NEWEST, read_number, &number),
+                     0);
     assert_int_equal(number, last + 1);
     const struct chat_room *room = known_room(&fixture->chat, slice_of("tea"));
     assert_int_equal(room_state_read(shared_slice(room->state)).binned_number, number);

@@ -227,7 +227,7 @@ static void a_review_removes_the_copy_that_a_purge_has_missed(void **state)
     assert_int_equal(sweep_missed(&sweep, &review, reader), 0);
     event_reader_close(reader);
     assert_int_equal(sweep.count, 1);
-    assert_int_equal(sweep.chores[0].about, EDITED);
+    assert_int_equal(sweep.commands[0].about, EDITED);
 }
 
 int main(void)

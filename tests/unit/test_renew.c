@@ -301,7 +301,7 @@ static void a_purge_reaches_lost_messages(void **state)
     assert_int_equal(sweep_missed(&sweep, &(struct review){.done = 0}, reader), 0);
     event_reader_close(reader);
     assert_int_equal(sweep.count, 1);
-    assert_int_equal(sweep.chores[0].about, 1);
+    assert_int_equal(sweep.commands[0].about, 1);
 
     struct event second;
     assert_int_equal(supply(&backup_end, fixture->store, NULL), 0);

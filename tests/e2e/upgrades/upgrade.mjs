@@ -12,7 +12,7 @@ import { commitOf, fileOf, hasCommit, releases } from '../../../scripts/releases
 import { Cluster, differences, program as thisProgram, run } from '../../lib/cluster.mjs';
 import { crc32c } from '../../lib/crc32c.mjs';
 import { download, PIECE, png } from '../../lib/files.mjs';
-import { NEWEST_FORMAT as newest, formatsFrom } from '../../lib/formats.mjs';
+import { NEWEST_FORMAT as newest, OLDEST_FORMAT, formatsFrom } from '../../lib/formats.mjs';
 import { fixtures, formatOf, fromRelease, historyOf, hooksOption, noOldRelease, notesOf } from '../../lib/old_release.mjs';
 import { askRoom, mustAskRoom, outputOf } from '../../lib/requests.mjs';
 import { Guest, ask, must as mustAsk, password, signIn } from '../../lib/team.mjs';
@@ -280,6 +280,18 @@ for (const format of formatsFrom(4)) {
   for (const has of ['with', 'without'])
     test(`${format} keeps its team, ${has} its checkpoint`, limit, t => keepsTeam(t, format, has));
 }
+
+test('recover writes nothing that the previous release cannot read', limit, async t => {
+  const { cluster } = await fromRelease(`format-${OLDEST_FORMAT}`, 'team', { options: usual() });
+  t.after(() => cluster.down());
+  const [node] = cluster.nodes;
+  await outputOf(run(['recover', '--yes', '--data-dir', node.dataDir]));
+  await node.start().ready();
+  const lines = await mustAsk(node, 'GET /api/events?kinds=all', cluster.token());
+  const added = lines.trim().split('\n').slice(historyOf(`format-${OLDEST_FORMAT}`, 'team').length).map(line => JSON.parse(line));
+  assert.equal(added[0].type, 'room_binned');
+  assert.deepEqual(new Set([formatOf(node), ...added.map(event => event.v)]), new Set([OLDEST_FORMAT]));
+});
 
 for (const format of formatsFrom(7)) {
   test(`${format} keeps what a rescue has brought back, and what it has left`, limit, async t => {
