@@ -28,6 +28,15 @@ after(() => tearDown(cluster, other), { timeout: deadline(30_000) });
 const say = (room, fields, headers) => postJson(`${node.url}/api/rooms/${room}/messages`, fields, headers);
 const get = (where, options) => request(node.url + where, options);
 
+test('the stylesheet has each icon that the server can render', async () => {
+  const { text: style } = await get('/assets/livetea.css');
+  const icons = fs.readdirSync(path.join(top, 'src'), { recursive: true })
+    .filter(name => /\.(c|h|heex)$/.test(name))
+    .flatMap(name => fs.readFileSync(path.join(top, 'src', name), 'utf8').match(/(?<=[ "])i-[a-z][a-z0-9-]*/g) ?? []);
+  assert.ok(icons.includes('i-image'));
+  assert.deepEqual(icons.filter(icon => !new RegExp(`\\.${icon}[{,:]`).test(style)), []);
+});
+
 describe('the host name of a page', () => {
   test('a short host name works; a name that strangers could point here gets an explanation (S-37)', { timeout: deadline(60_000) }, async () => {
     const browser = await Browser.start({ hosts: ['tea-7', 'tea.stranger.example'] });
