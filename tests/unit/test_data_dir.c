@@ -280,6 +280,13 @@ static void unknown_keys_are_ignored(void **state)
     assert_int_equal(data_dir_open(&dir, path, "tea-1", &errmsg), 0);
     assert_int_equal(dir.raft_id, 255);
     assert_int_equal(dir.cluster[15], 15);
+    /* The release of this format is open to everybody without this line, which the file lacks. */
+    char file[sizeof path + 16];
+    LOCAL_BUF(text, 1024);
+    assert_int_equal(data_dir_mark(&dir, DATA_DIR_FORMING, &errmsg), 0);
+    data_dir_path(&dir, "VERSION", file, sizeof file);
+    assert_int_equal(file_load(file, &text, &errmsg), 0);
+    assert_true(slice_contains(buf_slice(&text), "\nprivate 1\n"));
     data_dir_close(&dir);
 }
 
