@@ -2,9 +2,9 @@
  * upgrade one node at a time.
  *
  * A program reads all formats up to DATA_FORMAT_NEWEST, and writes the one that its cluster uses.
- * So the previous release can read everything until the cluster switches to the
- * new format. If you change what is written, raise DATA_FORMAT_NEWEST, and write the new form only
- * if the cluster's format allows it.
+ * So the previous release can read everything until the cluster switches to the new format. If you
+ * change what is written, raise DATA_FORMAT_NEWEST, and write the new form only if the cluster's
+ * format allows it.
  *
  *   1   release 0.1.0 (commit 0628ad4)
  *   2   manifests name the format (manifest.h), VERSION has `format 2`, and the log may hold

@@ -51,7 +51,7 @@ struct client_request {
     bool is_binary;                 /* the body is not JSON */
     bool wants_bytes;               /* a successful response is not JSON */
     uint64_t range_from, range_len; /* the bytes to get; a length of 0 = all */
-    const uint8_t *key;             /* signs and encrypts it, SHA256_SIZE bytes; NULL = neither */
+    const uint8_t *key;             /* signs the request, SHA256_SIZE bytes; NULL = not signed */
     const char *bearer;             /* a token that is sent as it is, or NULL */
     struct client_kept *kept;       /* NULL = a connection of its own */
     bool once, hold;

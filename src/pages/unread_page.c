@@ -121,7 +121,6 @@ struct unread_page {
     bool can_undo, may_read_all;
 };
 
-#define unread_page   unread_page
 #define unread_shared side_shared
 #include "unread.heex.h"
 

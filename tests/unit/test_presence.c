@@ -335,7 +335,7 @@ static void a_list_stays_sorted_when_names_come_and_change(void **state)
     assert_memory_equal(list[0].name, "Bob", 3);
 }
 
-enum { CROWD = 5000, OLD_LIST_MAX = 2000 }; /* release 0.6.0 refuses a longer list */
+enum { CROWD = 5000, LIST_MAX = 2000 }; /* nodes refuse a longer list */
 
 static void enter_crowd(struct presence *presence, struct slice room, uint8_t tag)
 {
@@ -358,8 +358,8 @@ static void a_crowd_is_told_in_a_form_that_the_last_release_reads(void **state)
 
     struct wire wire = wire_of(buf_slice(&pair->told));
     for (int list = 0; list < 2; list++) {
-        assert_int_equal(wire_get_u32(&wire), OLD_LIST_MAX);
-        for (int i = 0; i < OLD_LIST_MAX; i++) {
+        assert_int_equal(wire_get_u32(&wire), LIST_MAX);
+        for (int i = 0; i < LIST_MAX; i++) {
             (void)wire_get_text(&wire);
             (void)wire_get_text(&wire);
             (void)wire_take(&wire, sizeof eve + 1);
@@ -382,7 +382,7 @@ static void a_report_says_that_it_is_cut(void **state)
     enter_crowd(pair->here, tea, 1);
     assert_true(tell(pair, 1000));
     assert_false(pair->told.overflowed);
-    assert_in_range(presence_count(pair->there, tea), OLD_LIST_MAX + 1, CROWD - 1);
+    assert_in_range(presence_count(pair->there, tea), LIST_MAX + 1, CROWD - 1);
     assert_false(presence_is_whole(pair->there));
     presence_expire(pair->there, 11000);
     assert_true(presence_is_whole(pair->there));
@@ -395,7 +395,7 @@ static void a_report_that_lacks_pages_without_a_room_is_cut(void **state)
     buf_init(&pair->told, (size_t)100 * 1000);
     enter_crowd(pair->here, slice_of(""), 1);
     assert_true(tell(pair, 1000));
-    assert_in_range(presence_total(pair->there), OLD_LIST_MAX + 1, CROWD - 1);
+    assert_in_range(presence_total(pair->there), LIST_MAX + 1, CROWD - 1);
     assert_false(presence_is_whole(pair->there));
 }
 

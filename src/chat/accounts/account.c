@@ -75,7 +75,8 @@ bool account_has_token(const struct account *account)
            account_first(account, CREDENTIAL_NAMED_TOKEN) != NULL;
 }
 
-bool account_returns_by(const struct account *account, enum event_kind kind)
+/* Does this kind activate the person, or end their being a guest? */
+static bool returns_by(const struct account *account, enum event_kind kind)
 {
     return kind == EVENT_ACCOUNT_ACTIVATED || (kind == EVENT_ROLE_SET && account_is_guest(account));
 }
@@ -436,7 +437,7 @@ static void set_proof(struct account *account, const struct event *event,
 static void change(struct account *account, const struct event *event,
                    const struct account_body *body, struct account_erasures *erasures)
 {
-    if (event->version >= FORMAT_RETURNS && account_returns_by(account, event->kind))
+    if (event->version >= FORMAT_RETURNS && returns_by(account, event->kind))
         account->return_number = event->number;
     switch ((int)general_kind(event->kind)) {
     case EVENT_ACCOUNTS_ENABLED:

@@ -194,7 +194,7 @@ struct account {
     int64_t signed_in_ms;    /* when the last session began; 0 = never */
     uint64_t invitation;     /* number of the invitation that created it, or 0 */
     uint64_t refusal_number; /* of a provider_refused since the last sign-in, or 0 */
-    uint64_t return_number;  /* of the last event with account_returns_by, or 0 */
+    uint64_t return_number;  /* of the last activation, or end of being a guest; or 0 */
 
     /* The numbers of the events that set the following texts; 0 = none. */
     uint64_t login_number, name_number, proof_number;
@@ -369,8 +369,6 @@ const struct credential *account_subscriber(const struct account *account, uint6
 const struct grant *account_grant(const struct account *account, uint64_t token);
 /* Does it have a token, with or without a name? `account` may be NULL. */
 bool account_has_token(const struct account *account);
-/* Does this kind activate the person, or end their being a guest? `account` may be NULL. */
-bool account_returns_by(const struct account *account, enum event_kind kind);
 /* Has the bot's token lost its right to read (bot_makers.h)? `bot` may be NULL. */
 bool account_has_lost_reading(const struct account *bot);
 /* Is the bot's token known to only write? A token from before FORMAT_BOT_TALK has no scope. */

@@ -195,56 +195,52 @@ describe('on three nodes', () => {
   });
 });
 
-test(
-  'imported messages never become polls, and a restore keeps polls',
-  limit,
-  async t => {
-    const { cluster } = await fromRelease('format-6', 'alone', { options: ['--chat-rate', '0'] });
-    const site = await Site.open(t, cluster);
-    const { node } = site;
-    await node.start().ready();
-    await enable(cluster);
-    let kari = await addPerson(cluster, 'kari');
-    const send = async text =>
-      `${MESSAGES}/${(await must(node, `POST ${MESSAGES}`, kari, { text })).number}`;
-    const POLL = `🗳️☑️ Which ones?${OPTIONS}`;
-    const shown = async text => {
-      const { messages } = await must(node, `GET ${MESSAGES}`, kari);
-      const message = messages.find(one => one.text === text);
-      return [message.poll?.closed, ...reactionsOf(message)];
-    };
+test('imported messages never become polls, and a restore keeps polls', limit, async t => {
+  const { cluster } = await fromRelease('format-6', 'alone', { options: ['--chat-rate', '0'] });
+  const site = await Site.open(t, cluster);
+  const { node } = site;
+  await node.start().ready();
+  await enable(cluster);
+  let kari = await addPerson(cluster, 'kari');
+  const send = async text =>
+    `${MESSAGES}/${(await must(node, `POST ${MESSAGES}`, kari, { text })).number}`;
+  const POLL = `🗳️☑️ Which ones?${OPTIONS}`;
+  const shown = async text => {
+    const { messages } = await must(node, `GET ${MESSAGES}`, kari);
+    const message = messages.find(one => one.text === text);
+    return [message.poll?.closed, ...reactionsOf(message)];
+  };
 
-    const poll = await send(POLL);
-    await must(node, `PUT ${poll}/vote`, kari, { options: [2, 3] });
-    await must(node, `PUT ${poll}/vote`, await addPerson(cluster, 'ola'), { options: [3] });
-    const onlyVoter = await addPerson(cluster, 'mei');
-    await must(node, `PUT ${poll}/vote`, onlyVoter, { options: [1] });
-    await must(node, `PATCH ${poll}`, kari, { closed: true });
-    const votes = ['1️⃣ 1', '2️⃣ 1', '3️⃣ 2'];
-    await becomes(async () => (await site.read()).at(-1).type, 'poll_closed');
-    const [, backup] = await site.backUp();
+  const poll = await send(POLL);
+  await must(node, `PUT ${poll}/vote`, kari, { options: [2, 3] });
+  await must(node, `PUT ${poll}/vote`, await addPerson(cluster, 'ola'), { options: [3] });
+  const onlyVoter = await addPerson(cluster, 'mei');
+  await must(node, `PUT ${poll}/vote`, onlyVoter, { options: [1] });
+  await must(node, `PATCH ${poll}`, kari, { closed: true });
+  const votes = ['1️⃣ 1', '2️⃣ 1', '3️⃣ 2'];
+  await becomes(async () => (await site.read()).at(-1).type, 'poll_closed');
+  const [, backup] = await site.backUp();
 
-    const run = (...args) => {
-      const { status, stderr } = site.run(args);
-      assert.equal(status, 0, stderr);
-    };
-    node.dataDir = site.at('restored');
-    run('restore', backup, '--data-dir', node.dataDir);
-    await node.start().ready();
-    kari = await signIn(node, 'kari');
-    assert.deepEqual(await shown(POLL), [true, ...votes]);
-    await node.stop();
+  const run = (...args) => {
+    const { status, stderr } = site.run(args);
+    assert.equal(status, 0, stderr);
+  };
+  node.dataDir = site.at('restored');
+  run('restore', backup, '--data-dir', node.dataDir);
+  await node.start().ready();
+  kari = await signIn(node, 'kari');
+  assert.deepEqual(await shown(POLL), [true, ...votes]);
+  await node.stop();
 
-    run('export', 'slack', backup, site.at('of-mei'), '--person', 'mei');
-    const own = JSON.parse(fs.readFileSync(site.at('of-mei/reactions.json'), 'utf8'));
-    assert.deepEqual(
-      own.map(({ name }) => name),
-      ['one'],
-    );
-    run('export', 'slack', backup, site.at('left'));
-    site.import([site.at('left')]);
-    await node.start().ready();
-    kari = await site.claim('kari');
-    assert.deepEqual(await shown(POLL), [undefined, ...votes]);
-  },
-);
+  run('export', 'slack', backup, site.at('of-mei'), '--person', 'mei');
+  const own = JSON.parse(fs.readFileSync(site.at('of-mei/reactions.json'), 'utf8'));
+  assert.deepEqual(
+    own.map(({ name }) => name),
+    ['one'],
+  );
+  run('export', 'slack', backup, site.at('left'));
+  site.import([site.at('left')]);
+  await node.start().ready();
+  kari = await site.claim('kari');
+  assert.deepEqual(await shown(POLL), [undefined, ...votes]);
+});
