@@ -8,10 +8,11 @@ static int run_finish_upgrade(const struct args *args)
     struct admin admin = admin_of(args);
     int code = admin_open(&admin);
     if (code != 0) return code;
-    const struct admin_change change = {.method = "POST",
-                                        .path = slice_of("/api/cluster/finish-upgrade"),
-                                        .body = slice_of("{}"),
-                                        .done = "The cluster uses the newest data format."};
+    const struct admin_change change = {
+        .method = "POST",
+        .path = slice_of("/api/cluster/finish-upgrade"),
+        .body = slice_of("{}"),
+        .done = "The cluster uses the newest data format that all nodes read."};
     return cli_finish(args->cli, admin_change(&admin, &change));
 }
 

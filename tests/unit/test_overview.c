@@ -172,9 +172,10 @@ static void a_migration_that_waits_names_the_way_out(void **state)
     cluster.format = cluster.format_possible = 5;
     snprintf(cluster.format_waits_for, sizeof cluster.format_waits_for, "tea-3");
     health_summary(summary, &cluster, false);
-    assert_string_equal(summary, "The chat is closed until its data is migrated to a newer format. "
-                                 "That waits for tea-3. Install this release there and start it. "
-                                 "If it is lost for good, run livetea members remove tea-3.");
+    assert_string_equal(summary,
+                        "This node is closed until its data is migrated to a newer format. "
+                        "That waits for tea-3. Install this release there and start it. "
+                        "If it is lost for good, run livetea members remove tea-3.");
     cluster.format_possible = DATA_FORMAT_OLDEST;
     health_summary(summary, &cluster, false);
     assert_non_null(strstr(summary, "tea-3 runs the previous release, so run livetea finish-up"));

@@ -219,17 +219,18 @@ describe('a rolling upgrade from 0.7.0 under load', { skip: !old && noOldRelease
   });
 
   test('access is taken away before the upgrade is finished', limit, async () => {
+    await addPerson(cluster, 'boss', { role: 'admin' });
     const ida = await addPerson(cluster, 'ida', { role: 'admin' });
     const { id } = await makeToken(two, ida);
     await must(two, 'POST /api/bots', ida, { name: 'reader', read: true });
-    await must(two, 'POST /api/rooms', kari, { name: 'vault', private: true, members: ['ida'] });
+    const { room } = await must(two, 'POST /api/rooms', kari, { name: 'vault', private: true, members: ['ida'] });
     await must(two, `DELETE /api/me/tokens/${id}`, ida);
-    await must(two, 'DELETE /api/rooms/vault/members/ida', kari);
+    await must(two, `DELETE /api/rooms/${room}/members/ida`, kari);
     for (const role of ['member', 'guest'])
       await operate(cluster, 'POST /api/accounts/ida/role', { role });
     for (const act of ['reset', 'deactivate']) await operate(cluster, `POST /api/accounts/ida/${act}`);
     await operate(cluster, 'DELETE /api/bots/reader');
-    await operate(cluster, 'DELETE /api/accounts/ida', { confirm: true });
+    await operate(cluster, 'DELETE /api/accounts/ida');
     await cluster.level();
     assert.equal((await ask(three, 'GET /api/me', ida)).status, 401);
     assert.deepEqual(formats(), Array(3).fill(OLDEST_FORMAT));
@@ -252,10 +253,12 @@ describe('a rolling upgrade from 0.7.0 under load', { skip: !old && noOldRelease
 
   test('finish-upgrade waits for that node, and names it', limit, async () => {
     await allKnow(OLDEST_FORMAT);
-    await transferTo(cluster, one);
-    const { code, err } = await cluster.cli(['finish-upgrade', '-n', one.url]);
-    assert.equal(code, 1);
-    assert.match(err, new RegExp(`${two.name} has not reported .* format ${NEWEST_FORMAT}`));
+    for (const leader of [two, one]) {
+      await transferTo(cluster, leader);
+      const { code, err } = await cluster.cli(['finish-upgrade', '-n', one.url]);
+      assert.equal(code, 1);
+      assert.match(err, new RegExp(`${two.name} has not reported .* format ${NEWEST_FORMAT}`));
+    }
     assert.deepEqual((await sameHistory()).filter(event => event.v > OLDEST_FORMAT), []);
     assert.deepEqual(formats(), Array(3).fill(OLDEST_FORMAT));
     const { out } = await cluster.cli(['status', '-n', one.url, '-o', 'table']);
