@@ -133,7 +133,11 @@ test('an edit outlasts its room only if it has changed the text', limit, async (
     await becomes(() => tab.text, `The ${name} secret`);
   }
   await tab.box.fill('New words');
-  await open('');
+  // A new page requests the messages of its edits. After the deletion, that would log a 404.
+  const rechecks = ['opened', 'changed'].map(name =>
+    page.waitForResponse(new RegExp(`/api/rooms/${name}/messages/`)),
+  );
+  await Promise.all([open(''), ...rechecks]);
   for (const name of ['changed', 'opened'])
     await operate(cluster, `POST /api/rooms/${name}/delete`, { confirm: true });
   const stored = () => page.evaluate(() => JSON.stringify(localStorage));
