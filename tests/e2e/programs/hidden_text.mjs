@@ -1,5 +1,6 @@
 // Text that no page shows is dropped when it enters, and kept from programs if it is stored.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
@@ -109,7 +110,9 @@ test('what 0.6.0 has stored stays in the history, but reaches no program', needs
   await (await bot.open()).close();
   const number = await write(chat);
   await bot.tell(`order${HIDDEN}`);
-  const stored = (await exported(chat)).split('\n').filter(line => HAS_HIDDEN.test(line));
+  const words = ['export', '-', '--without-files', '-n', node.url];
+  const before = execFileSync(old, [...words, '--secret-file', cluster.secretFile]);
+  const stored = `${before}`.split('\n').filter(line => HAS_HIDDEN.test(line));
   assert.equal(stored.length, 6);
   await node.kill();
   await Object.assign(node, { program: undefined }).start().ready();
