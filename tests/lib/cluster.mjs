@@ -142,8 +142,8 @@ export class Node {
     fs.mkdirSync(this.dir, { recursive: true });
     const log = fs.openSync(this.logFile, 'a');
     const [file, ...first] = this.command();
-    // A test's chat begins without accounts, also behind a proxy. Earlier releases do that anyway.
-    const open = (this.program ?? program) === program ? { LIVETEA_ACCOUNTS_REQUIRED: 'false' } : {};
+    // A test's chat begins without accounts, also behind a proxy.
+    const open = { LIVETEA_ACCOUNTS_REQUIRED: 'false' };
     const child = spawn(file, [...first, 'serve', ...this.options(more)],
       { stdio: ['ignore', log, log], env: { ...environment, ...open, ...this.cluster.env, ...this.env } });
     fs.closeSync(log);
