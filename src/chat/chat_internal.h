@@ -1,4 +1,4 @@
-/* What the files of the aggregate (chat.h) share. */
+/* The functions that the files of the aggregate (chat.h) share. */
 #pragma once
 #include "chat/chat.h"
 

@@ -88,7 +88,8 @@ export function forwarded(commands, count = commands.length) {
   const number = value => { const bytes = Buffer.alloc(9); bytes[0] = 0xcf; bytes.writeBigUInt64BE(BigInt(value), 1); return bytes; };
   const bytes = commands.map(({ room, sender, body, senderId = randomBytes(16), id = randomBytes(16), unseen = 0, at = 0, retried = false }) =>
     Buffer.concat([Buffer.from([0x98]), text(room), text(sender), text(body), sixteen(senderId), sixteen(id), number(unseen), number(at), Buffer.from([retried ? 0xc3 : 0xc2])]));
-  return Buffer.concat([u32(count), ...bytes, Buffer.alloc(commands.length * (16 + 8))]); // no credentials
+  const noCredentials = Buffer.alloc(commands.length * (16 + 8));
+  return Buffer.concat([u32(count), ...bytes, noCredentials]);
 }
 
 /* How libraft's own transport would begin, and one of its messages. */
