@@ -170,7 +170,7 @@ static bool has_expired(const void *reason, const struct leftover *leftover)
            retention_is_over(kept_s, event->at_ms, trusted_date_now(node->clocks.date));
 }
 
-/* It waits for the parts, which soon end, and may leave more. */
+/* Does nothing while a part is still to be sent. That soon ends, and may add leftovers. */
 void node_leftovers_tick(struct node *node, uint64_t now_ms)
 {
     struct rescuing *rescuing = &node->rescuing;
