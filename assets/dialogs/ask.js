@@ -38,7 +38,6 @@ export class Ask {
     if (yes) Ask.add(buttons, "button", yes, isBad ? "bad" : "");
     dialog.append(form);
     document.body.append(dialog);
-    const before = /** @type {HTMLElement | null} */ (document.activeElement);
     dialog.showModal();
     (field ? input : cancel).focus();
     return new Promise(resolve => {
@@ -47,9 +46,9 @@ export class Ask {
         event.stopPropagation();
         answer = field ? input.value.trim() : "";
       });
+      // The browser has returned the focus by then, and later keys may have moved it on.
       dialog.addEventListener("close", () => {
         dialog.remove();
-        before?.focus({ preventScroll: true });
         resolve(answer);
       });
     });

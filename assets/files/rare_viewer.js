@@ -57,15 +57,13 @@ export class Viewer {
     // Two fingers zoom, and then one finger pans.
     stage.addEventListener("touchstart", ({ touches }) => { x = touches.length > 1 || Number(visualViewport?.scale) > 1 || stage.matches(".zoomed") ? NaN : touches[0].clientX; });
     stage.addEventListener("touchend", ({ changedTouches: [{ clientX }] }) => Math.abs(x - clientX) > 50 && move(Math.sign(x - clientX)));
-    dialog.onclose = () => {
-      dialog.remove();
-      first.focus({ preventScroll: true });
-    };
+    dialog.onclose = () => dialog.remove();
     this.check = () => {
       // A new connection may replace all lines.
       if (dialog.open) shot = [...list.querySelectorAll(".shot")].find(one => one.pathname === shot.pathname) ?? dialog.close();
     };
     move(0);
+    first.focus({ preventScroll: true }); // closing returns it here; a click in Safari sets none
     document.body.appendChild(dialog).showModal();
     close.focus();
   }

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { closeThenPress } from '../../lib/dialogs.mjs';
 import { drawing } from '../../lib/drawings.mjs';
 import { png, upload } from '../../lib/files.mjs';
 import { addPerson, enable, Guest, must, password } from '../../lib/team.mjs';
@@ -147,6 +148,9 @@ test('keys, buttons and swipes move between pictures at full size', async () => 
   await page.keyboard.press('Escape');
   await page.locator('.viewer').waitFor({ state: 'detached' });
   assert.ok(await page.locator('.shot').first().evaluate(one => one === document.activeElement));
+  await page.keyboard.press('Enter');
+  await closeThenPress(page, 'Escape');
+  assert.equal(await page.locator(':focus').getAttribute('id'), 'compose', 'the next key counts');
 
   // A removal closes the dialog, and the picture's address is gone.
   const address = await page.locator('.shot').last().evaluate(link => link.href);

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { closeThenPress } from '../../lib/dialogs.mjs';
 import { hold, prepare, release } from '../../lib/held_frames.mjs';
 import { Page } from '../../lib/phoenix.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
@@ -96,9 +97,9 @@ test('a poll is made, answered and closed by keys, and answered on a phone', lim
     () => dialog.locator('p').textContent(),
     `${DIGITS[0]} <b>Postgres</b>\n0 people\n\n${DIGITS[1]} MySQL\nYou and Ola`,
   );
-  await press('Escape');
-  await dialog.waitFor({ state: 'detached' });
-  await press('ArrowRight', 'Enter');
+  await closeThenPress(page, 'ArrowRight');
+  assert.equal(await page.locator(':focus').textContent(), 'Close poll');
+  await press('Enter');
   await button(dialog, 'Close poll').press('Enter');
   await theirs.getByText('This poll is closed.').waitFor();
   assert.equal(await theirs.locator('.vote[aria-disabled=true]').count(), 2);

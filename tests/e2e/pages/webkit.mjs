@@ -130,6 +130,7 @@ describe('WebKit', { skip: noWebKit }, () => {
     assert.equal(await loaded('.viewer img'), 800);
     await tab.press(keys.Escape);
     await tab.lacks('.viewer');
+    assert.ok(await tab.evaluate(() => document.activeElement.matches('.shot')), 'the focus returns');
   });
 
   test('a photo that is a PNG gets a small preview', async () => {
