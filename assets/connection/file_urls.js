@@ -13,6 +13,10 @@ export class FileUrls {
     this.failed = new WeakMap();
     /** @type {(media: any) => void} replaces a picture or player with a card: setup_files.js */
     this.giveUp = () => {};
+    /** Replaces a token that may have ended early: setup_files.js */
+    this.renew = () => {};
+    /** Lets custom emoji that have failed load again: rare_team_emoji.js */
+    this.onRevive = () => {};
     document.addEventListener("error", ({ target }) => this.onError(target), true);
   }
 
@@ -45,7 +49,7 @@ export class FileUrls {
     return document.querySelectorAll(":is(.files, .ava, .viewer) :is(a, img, video, audio)");
   }
 
-  /** After connecting, failed files get another chance: their node may have been down. */
+  /** With a new connection or token, failed files get another chance. */
   revive() {
     this.retried = new WeakSet();
     for (const card of document.querySelectorAll(".files .file")) {
@@ -55,6 +59,7 @@ export class FileUrls {
       this.load(media);
     }
     this.pointAll();
+    this.onRevive();
   }
 
   /** Loads a picture or video again. A video keeps its position. @param {any} media */
@@ -69,6 +74,7 @@ export class FileUrls {
   /** @param {any} media */
   onError(media) {
     if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video, audio)")) return;
+    this.renew();
     if (!this.retried.has(media)) {
       this.retried.add(media);
       // A long video may outlive several tokens, so progress earns it another retry.

@@ -27,8 +27,9 @@ function stillOf(image) {
 /** Defines the element. Returns a function to call when a path may have changed, or when a picture
  * that has failed may load now.
  * @param {(name: string) => string | undefined} pathOf
- * @param {(path: string) => string} urlOf  returns "" while no picture can be loaded */
-export function definePicture(pathOf, urlOf) {
+ * @param {(path: string) => string} urlOf  returns "" while no picture can be loaded
+ * @param {() => void} onFailure */
+export function definePicture(pathOf, urlOf, onFailure) {
   const calm = matchMedia("(prefers-reduced-motion: reduce)");
   /** @type {Set<Picture>} */
   const connected = new Set();
@@ -105,8 +106,11 @@ export function definePicture(pathOf, urlOf) {
       };
       image.onload = show;
       image.onerror = () => {
-        // If the page has moved to another node meanwhile, try there.
-        if (urlOf(path) === src) failed.add(path);
+        // If the page has another node or token meanwhile, try with that.
+        if (urlOf(path) === src) {
+          failed.add(path);
+          onFailure();
+        }
         this.path = undefined;
         if (this.isConnected) this.draw();
       };

@@ -62,6 +62,15 @@ function renewFileToken(then) {
   });
 }
 
+// A node whose clock has jumped rejects the token before it is due for renewal. A file that fails
+// for another reason must not cause a loop of renewals.
+let renewedEarlyAt = -Infinity;
+fileUrls.renew = () => {
+  if (!fileUrls.base() || !fileUrls.token || performance.now() - renewedEarlyAt < 60_000) return;
+  renewedEarlyAt = performance.now();
+  renewFileToken(() => fileUrls.revive());
+};
+
 hooks.start.push(() => {
   // These failed before the script ran.
   for (const one of FileUrls.all()) if (one.error || (one.complete && one.currentSrc && !one.naturalWidth)) fileUrls.onError(one);

@@ -292,6 +292,7 @@ static void read_signed(enum token_kind kind, struct slice token, struct slice p
     struct ticket ticket;
     struct credential_ref ref;
     struct buf list;
+    int64_t end_ms;
     if (token_read_cookie(&session, &keys, token, NOW_S)) {
         FUZZ_HOLDS(kind == TOKEN_COOKIE);
         check_session(&session);
@@ -300,8 +301,7 @@ static void read_signed(enum token_kind kind, struct slice token, struct slice p
         FUZZ_HOLDS(kind == TOKEN_RESUME && text_valid(session_name(&session)));
     if (ticket_read(&ticket, &keys, token, NOW_S * INT64_C(1000)))
         FUZZ_HOLDS(kind == TOKEN_TICKET && ticket.name_len < payload.len);
-    if (reader_token_read(&ref, &keys, token, NOW_S * INT64_C(1000)))
-        FUZZ_HOLDS(kind == TOKEN_READER);
+    if (reader_token_read(&ref, &end_ms, &keys, token)) FUZZ_HOLDS(kind == TOKEN_READER);
     buf_init(&list, FILE_RECORD_MAX);
     bool is_upload = upload_token_read(&list, &keys, token, false);
     FUZZ_HOLDS(is_upload ? kind == TOKEN_UPLOAD && !list.overflowed : list.len == 0);

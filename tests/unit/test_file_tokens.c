@@ -30,7 +30,8 @@ static void a_ticket_ends_after_a_day_and_is_no_other_token(void **state)
     assert_false(ticket_read(&read, &keys, buf_slice(&token), NOW_MS + FILE_SEND_MAX_MS + 1));
     assert_false(ticket_read(&read, &other_keys, buf_slice(&token), NOW_MS));
     assert_false(upload_token_read(&list, &keys, buf_slice(&token), false));
-    assert_false(reader_token_read(&ref, &keys, buf_slice(&token), NOW_MS));
+    int64_t end_ms;
+    assert_false(reader_token_read(&ref, &end_ms, &keys, buf_slice(&token)));
     buf_close(&token);
 }
 
@@ -44,10 +45,10 @@ static void a_readers_token_ends_and_opens_no_page(void **state)
     session_of_account(&session, &ref);
     reader_token_add(&token, &keys, &session, NOW_MS);
     ref.number = 0;
-    assert_true(reader_token_read(&ref, &keys, buf_slice(&token), NOW_MS));
+    int64_t end_ms;
+    assert_true(reader_token_read(&ref, &end_ms, &keys, buf_slice(&token)));
     assert_int_equal(ref.number, 5);
-    assert_false(
-        reader_token_read(&ref, &keys, buf_slice(&token), NOW_MS + INT64_C(1000) * READER_TOKEN_S));
+    assert_int_equal(end_ms, NOW_MS + INT64_C(1000) * READER_TOKEN_S);
     assert_false(token_read_session(&session, &keys, buf_slice(&token), NOW_MS / 1000));
     buf_close(&token);
 }

@@ -120,14 +120,15 @@ void reader_token_add(struct buf *out, const struct token_keys *keys, const stru
     token_add(out, TOKEN_READER, keys, slice_make(payload, sizeof payload));
 }
 
-bool reader_token_read(struct credential_ref *ref, const struct token_keys *keys,
-                       struct slice token, int64_t now_ms)
+bool reader_token_read(struct credential_ref *ref, int64_t *end_ms, const struct token_keys *keys,
+                       struct slice token)
 {
     struct slice payload;
     LOCAL_BUF(bytes, TOKEN_MAX);
-    bool is_good = token_open(&bytes, &payload, TOKEN_READER, keys, token) &&
-                   payload.len == READER_SIZE && now_ms < (int64_t)little_load(payload.at, 8);
+    bool is_good =
+        token_open(&bytes, &payload, TOKEN_READER, keys, token) && payload.len == READER_SIZE;
     if (is_good) {
+        *end_ms = (int64_t)little_load(payload.at, 8);
         memcpy(&ref->account, payload.at + AT_ACCOUNT, sizeof ref->account);
         ref->number = little_load(payload.at + AT_NUMBER, 8);
         memcpy(ref->digest, payload.at + AT_DIGEST, sizeof ref->digest);

@@ -40,5 +40,6 @@ enum chat_rejection uploads_read_json(struct buf *list, const struct token_keys 
 
 void reader_token_add(struct buf *out, const struct token_keys *keys, const struct session *session,
                       int64_t now_ms);
-bool reader_token_read(struct credential_ref *ref, const struct token_keys *keys,
-                       struct slice token, int64_t now_ms);
+/* Also reads an expired token, so the caller must check `end_ms`. */
+bool reader_token_read(struct credential_ref *ref, int64_t *end_ms, const struct token_keys *keys,
+                       struct slice token);
