@@ -23,7 +23,6 @@ export class Ask {
     heading.id = "ask-title";
     dialog.setAttribute("aria-labelledby", heading.id);
     dialog.className = "ask";
-    form.method = "dialog";
     if (quote) Ask.addExcerpt(form, quote, number);
     if (text) Ask.add(form, "p", text);
     if (help) Ask.add(form, "a", tr("Open the manual")).setAttribute("href", help);
@@ -41,16 +40,19 @@ export class Ask {
     dialog.showModal();
     (field ? input : cancel).focus();
     return new Promise(resolve => {
-      let answer = /** @type {string | null} */ (null);
-      form.addEventListener("submit", event => {
-        event.stopPropagation();
-        answer = field ? input.value.trim() : "";
-      });
-      // The browser has returned the focus by then, and later keys may have moved it on.
-      dialog.addEventListener("close", () => {
+      // Closing returns the focus at once, but the event "close" may come after the next key.
+      /** @param {string | null} answer */
+      const finish = answer => {
+        dialog.close();
         dialog.remove();
         resolve(answer);
+      };
+      form.addEventListener("submit", event => {
+        event.stopPropagation();
+        event.preventDefault();
+        finish(field ? input.value.trim() : "");
       });
+      dialog.addEventListener("close", () => finish(null));
     });
   }
 

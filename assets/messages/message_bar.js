@@ -45,7 +45,7 @@ export class MessageBar {
       this.isHeld = true;
       await act(line, button);
       this.isHeld = false;
-      if (Lines.of(document.activeElement) !== line) this.show(null);
+      if (Lines.of(document.activeElement) !== line && !this.hasFocus) this.show(null);
     }, icon);
     return button;
   }

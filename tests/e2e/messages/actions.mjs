@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { Browser } from '../../lib/browser.mjs';
 import { BrowserLink } from '../../lib/browser_link.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { closeThenPress } from '../../lib/dialogs.mjs';
 import { Keys } from '../../lib/keyboard.mjs';
 import { isRelease, onlyInAll } from '../../lib/scope.mjs';
 import { ask, must } from '../../lib/team.mjs';
@@ -87,7 +88,11 @@ async function walksWithKeys(tab, base) {
   assert.equal(await item(tab, 'Copy link').evaluate(one => one === document.activeElement), true);
   await press(tab, 'Escape');
   await until('the message has the focus', () => tab.hasFocus(`#m-${numbers[2]}`));
-  await press(tab, 'Escape');
+  await tab.page.locator('dialog').waitFor({ state: 'detached' });
+  await press(tab, 'Tab', ...Array(5).fill('ArrowRight'), 'Enter');
+  await closeThenPress(tab.page, 'Tab');
+  assert.equal(await tab.page.locator('.actions :focus').isVisible(), true);
+  await press(tab, 'Escape', 'Escape');
   assert.equal(await tab.hasFocus(), true);
 }
 

@@ -400,8 +400,13 @@ group('typing', () => {
     assert.equal(await tab.text, text);
     assert.equal(tab.named('say').length, 1);
     await tab.page.locator('#send').click();
-    await dialog.getByRole('button', { name: 'Send' }).click();
+    await dialog.getByRole('button', { name: 'Send' }).evaluate(async send => {
+      await send.click();
+      document.execCommand('insertText', false, 'n'); // before the dialog's close event
+    });
     await tab.sees(text);
+    assert.equal(await tab.text, 'n');
+    await tab.box.clear();
   });
 
   test('while a room opens, code stays whole and a command stays a draft', limit, async () => {
