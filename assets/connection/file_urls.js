@@ -13,8 +13,8 @@ export class FileUrls {
     this.failed = new WeakMap();
     /** @type {(media: any) => void} replaces a picture or player with a card: setup_files.js */
     this.giveUp = () => {};
-    /** Replaces a token that may have ended early: setup_files.js */
-    this.renew = () => {};
+    /** Replaces the token if it has ended early: setup_files.js */
+    this.checkToken = () => {};
     /** Lets custom emoji that have failed load again: rare_team_emoji.js */
     this.onRevive = () => {};
     document.addEventListener("error", ({ target }) => this.onError(target), true);
@@ -74,9 +74,9 @@ export class FileUrls {
   /** @param {any} media */
   onError(media) {
     if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video, audio)")) return;
-    this.renew();
     if (!this.retried.has(media)) {
       this.retried.add(media);
+      this.checkToken();
       // A long video may outlive several tokens, so progress earns it another retry.
       const { currentTime } = media;
       media.ontimeupdate = () => media.currentTime > currentTime + 10 && this.retried.delete(media);

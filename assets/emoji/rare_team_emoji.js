@@ -91,7 +91,7 @@ export function start(world) {
     name => list.paths.get(name),
     // A page that has moved gets its token for files before the list.
     path => (world.fileUrls.base() && !world.fileUrls.token ? "" : world.fileUrls.of(path)),
-    () => world.fileUrls.renew(),
+    () => world.fileUrls.checkToken(),
   );
   world.fileUrls.onRevive = drawPictures;
   list.addEventListener("reply", () => {

@@ -50,25 +50,34 @@ fileUrls.giveUp = async media => {
 };
 
 let renewing = 0;
+
+/** @param {{token: string, seconds: number}} reply */
+function takeFileToken({ token, seconds }) {
+  fileUrls.token = token;
+  clearTimeout(renewing);
+  if (seconds) renewing = setTimeout(renewFileToken, seconds * 500, () => fileUrls.pointAll());
+}
+
 /** Requests a token for files while another node serves the page. @param {() => void} then */
 function renewFileToken(then) {
   clearTimeout(renewing);
   if (!fileUrls.base()) return then();
-  say.push("file_token", {}).receive("ok", ({ token, seconds }) => {
-    fileUrls.token = token;
-    clearTimeout(renewing);
-    if (seconds) renewing = setTimeout(renewFileToken, seconds * 500, () => fileUrls.pointAll());
+  say.push("file_token", {}).receive("ok", reply => {
+    takeFileToken(reply);
     then();
   });
 }
 
-// A node whose clock has jumped rejects the token before it is due for renewal. A file that fails
-// for another reason must not cause a loop of renewals.
-let renewedEarlyAt = -Infinity;
-fileUrls.renew = () => {
-  if (!fileUrls.base() || !fileUrls.token || performance.now() - renewedEarlyAt < 60_000) return;
-  renewedEarlyAt = performance.now();
-  renewFileToken(() => fileUrls.revive());
+// If a node's clock jumps, the token ends before it is due for renewal. A token that is still valid
+// stays, because another one restarts the files that are loading.
+fileUrls.checkToken = () => {
+  const { token } = fileUrls;
+  if (!fileUrls.base() || !token) return;
+  say.push("file_token", { token }).receive("ok", reply => {
+    if (!reply.has_ended || token !== fileUrls.token) return;
+    takeFileToken(reply);
+    fileUrls.revive();
+  });
 };
 
 hooks.start.push(() => {

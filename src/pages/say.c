@@ -476,11 +476,16 @@ static void on_resume_token(struct live_event *event)
 static void on_file_token(struct live_event *event)
 {
     const struct live_host *host = event->channel->host;
+    const struct token_keys *keys = &page_host(host)->keys;
+    int64_t now_ms = host->wall_ms(host->owner), end_ms;
+    struct credential_ref ref;
+    bool has_ended = reader_token_read(&ref, &end_ms, keys, json_text(event->payload, "token")) &&
+                     now_ms >= end_ms;
     LOCAL_BUF(response, REPLY_MAX);
     buf_add(&response, slice_of("{\"token\":\""));
-    reader_token_add(&response, &page_host(host)->keys, event->channel->session,
-                     host->wall_ms(host->owner));
-    buf_printf(&response, "\",\"seconds\":%d}", READER_TOKEN_S);
+    reader_token_add(&response, keys, event->channel->session, now_ms);
+    buf_printf(&response, "\",\"seconds\":%d%s}", READER_TOKEN_S,
+               has_ended ? ",\"has_ended\":true" : "");
     live_answer(event, buf_slice(&response));
 }
 

@@ -81,6 +81,16 @@ describe('file tokens that end early', { skip: NodeClock.skip }, () => {
     await shows(tabs.picture, '.shot img');
   });
 
+  test('a file that fails for another reason does not restart the others', limit, async () => {
+    const { page } = tabs.picture;
+    const link = () => page.locator('.shot').first().getAttribute('href');
+    const before = await link();
+    await page.route('**/files/**', route => route.abort());
+    await post('picture', { files: [await uploaded()] });
+    await page.locator('.files .file').waitFor();
+    assert.equal(await link(), before);
+  });
+
   test('without a cookie, an emoji loads with a new token', limit, async () => {
     await dropCookie(tabs.emoji);
     await post('emoji', { text: 'A :leaf: fell' });
