@@ -21,6 +21,7 @@
 #include "base/mem.h"
 #include "chat/accounts/account_rules.h"
 #include "cluster/raft/log_check.h"
+#include "cluster/raft/log_replay.h"
 #include "cluster/upgrade/formats.h"
 #include "cluster/upgrade/node_migrate.h"
 #include "offline/bin.h"
@@ -149,12 +150,9 @@ static int look_at_raft(struct recover *recover)
     }
     recover->is_raft_bad = rv != 0;
     if (rv != 0) fprintf(recover->cli->err, "livetea recover: %s.\n", reason.text);
-    /* The log may begin after the snapshot. If the store has all of the snapshot's events, the
-     * entries in between made none. */
     const struct manifest *manifest = &recover->raft.manifest;
     bool is_covered = recover->raft.has_snapshot && manifest->number <= recover->meta.number;
-    recover->after = recover->meta.index;
-    if (is_covered && manifest->index > recover->after) recover->after = manifest->index;
+    recover->after = log_replay_start(&recover->raft, &recover->meta);
     rv = log_check_entries(recover->raft_path, recover->after, look_at_entry, recover,
                            &recover->last, &recover->errmsg);
     if (rv == ERR_CLOSED) {

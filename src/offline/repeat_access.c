@@ -1,10 +1,8 @@
 #include "offline/repeat_access.h"
 
 #include "base/clock.h"
-#include "base/crypto.h"
 #include "chat/rescue/overruling.h"
 #include "chat/rescue/rescue.h"
-#include "offline/progress.h"
 #include "store/read_all.h"
 
 struct reading {
@@ -31,14 +29,15 @@ static void describe_in_room(struct buf *out, const struct chat *chat,
 {
     struct event event = {.kind = command->kind, .room = command->room, .body = command->text};
     struct sender_id id = target_of(&event, 0).who;
-    const char *login = login_of(accounts_find(chat->accounts, &id));
     if (command->kind == EVENT_MEMBER_REMOVED)
-        buf_printf(out, "remove %s from ", login);
+        buf_printf(out, "remove %s from ", login_of(accounts_find(chat->accounts, &id)));
+    else if (command->kind == EVENT_MANAGER_SET)
+        buf_printf(out, "dismiss %s as a manager of ",
+                   login_of(accounts_find(chat->accounts, &id)));
     else
-        buf_printf(out, "dismiss %s as a manager of ", login);
-    const struct account *reader = accounts_operator(chat->accounts);
-    card_add_title(out, catalog_find_for(chat->catalog, reader, command->room), chat->accounts,
-                   &reader->id, 0);
+        buf_printf(out, command->kind == EVENT_ROOM_ARCHIVED ? "archive "
+                                                             : "let only managers post in ");
+    repeating_add_title(out, chat, command->room);
 }
 
 static void describe(struct buf *out, const struct chat *chat, const struct command *command)
@@ -48,14 +47,20 @@ static void describe(struct buf *out, const struct chat *chat, const struct comm
     struct account_body body;
     (void)account_body_read(&body, command->kind, command->text);
     switch ((int)general_kind(command->kind)) {
+    case EVENT_ROOM_ARCHIVED:
+    case EVENT_ROOM_ANNOUNCEMENT_SET:
     case EVENT_MEMBER_REMOVED:
     case EVENT_MANAGER_SET: describe_in_room(out, chat, command); break;
     case EVENT_ACCOUNTS_ENABLED: buf_printf(out, "switch accounts on"); break;
     case EVENT_ACCOUNT_DEACTIVATED:
         buf_printf(out, "%s %s", account_is_bot(account) ? "remove the bot" : "deactivate", login);
         break;
+    case EVENT_ACCOUNT_ACTIVATED: buf_printf(out, "activate %s", login); break;
     case EVENT_ACCOUNT_ERASED: buf_printf(out, "erase %s", login); break;
-    case EVENT_ROLE_SET: buf_printf(out, "make %s a %s", login, role_names[body.role]); break;
+    case EVENT_ROLE_SET:
+        buf_printf(out, "make %s %s %s", login, body.role == ROLE_ADMIN ? "an" : "a",
+                   role_names[body.role]);
+        break;
     case EVENT_SIGN_IN_RULE_SET:
         buf_printf(out, "set the rule for signing in to %s", rule_names[body.rule]);
         break;
@@ -88,23 +93,22 @@ static int find_id(void *owner, const struct command_id *id, uint64_t *number)
     return checked(reading, event_reader_command(reading->reader, id, number));
 }
 
-/* A restore plans nothing about messages, so it needs none of their changes. */
+/* The planner gets no event about a message, so it needs none of their changes. */
 static int get_event(void *owner, uint64_t number, struct event *event)
 {
     struct reading *reading = owner;
     return checked(reading, event_reader_get(reading->reader, number, event, NULL));
 }
 
-static int plan_next(struct fresh_dir *dir, struct rescue *rescue, struct rescue_step *step,
-                     enum rescue_result *result, struct errmsg *errmsg)
+static int plan_next(struct repeating *repeating, struct rescue *rescue, struct rescue_step *step,
+                     enum rescue_result *result)
 {
-    struct event_store *store;
     struct reading reading = {.rv = 0};
-    int rv = fresh_dir_store(dir, &store, errmsg);
+    int rv = repeating_flush(repeating);
     if (rv != 0) return rv;
-    reading.rv = event_reader_once(&reading.reader, store, NULL);
+    reading.rv = event_reader_once(&reading.reader, repeating->store, NULL);
     if (reading.rv == 0) {
-        const struct chat *chat = fresh_dir_chat(dir);
+        const struct chat *chat = fresh_dir_chat(repeating->dir);
         struct rescue_present present = {.chat = chat,
                                          .now_ms = clock_wall_ms(),
                                          .stored = chat->number,
@@ -114,60 +118,80 @@ static int plan_next(struct fresh_dir *dir, struct rescue *rescue, struct rescue
         *result = rescue_next(rescue, &present, step);
         event_reader_close(reading.reader);
     }
-    /* cppcheck-suppress duplicateCondition; find_id and get_event may have set it */
-    if (reading.rv == 0) return 0;
-    return errmsg_fail(errmsg, ERR_IO, "cannot read the restored history: %s",
-                       err_words(reading.rv));
+    return repeating_check(repeating, reading.rv);
 }
 
-/* The event keeps its time, unless that is a wrong date in the future. */
-static int apply(const struct cli *cli, struct fresh_dir *dir, struct rescue *rescue,
-                 struct rescue_step *step, struct errmsg *errmsg)
+static int apply(struct repeating *repeating, struct command *command, int64_t at_ms,
+                 enum chat_rejection *rejection)
 {
-    struct chat *chat = fresh_dir_chat(dir);
-    struct command *command = &step->command;
-    struct event event;
-    int64_t now_ms = clock_wall_ms();
     LOCAL_BUF(line, 1024);
-    describe(&line, chat, command);
-    command->format = DATA_FORMAT_NEWEST;
-    command->at_ms = step->event->at_ms < now_ms ? step->event->at_ms : now_ms;
-    command->salt.is_set = true;
-    crypto_random(command->salt.bytes, sizeof command->salt.bytes);
-    enum chat_rejection rejection = chat_judge(chat, command);
-    if (rejection != CHAT_ACCEPTED || chat_apply(chat, command, 0, &event) != CHAT_APPLIED) {
-        cli_report(cli, "restore", 0, "cannot %.*s. %s", (int)line.len, line.at,
-                   chat_rejection_message(rejection));
-        rescue_refuse(rescue, rejection);
-        return 0;
-    }
-    fprintf(cli->out, "    %.*s\n", (int)line.len, line.at);
-    struct shared *bytes = event_encode(&event);
-    int rv = fresh_dir_add(dir, bytes, errmsg);
-    shared_unref(bytes);
+    describe(&line, fresh_dir_chat(repeating->dir), command);
+    int rv = repeating_apply(repeating, command, at_ms, rejection);
+    if (*rejection == CHAT_ACCEPTED)
+        repeating_print(repeating, "%.*s", (int)line.len, line.at);
+    else
+        cli_report(repeating->cli, "restore", 0, "cannot %.*s. %s", (int)line.len, line.at,
+                   chat_rejection_message(*rejection));
     return rv;
 }
 
-int repeat_access(const struct cli *cli, struct fresh_dir *dir, uint64_t fork,
-                  const struct later_backup *later, struct errmsg *errmsg)
+static int repeat_planned(struct repeating *repeating)
 {
-    struct rescue *rescue = rescue_new(later->events, later->count, fork, RESCUE_FOR_RESTORE);
+    const struct later_history *later = repeating->later;
+    struct rescue *rescue =
+        rescue_new(later->events, later->count, later->fork, RESCUE_FOR_RESTORE);
     struct rescue_step step;
     enum rescue_result result = RESCUE_WAIT;
-    char number[GROUPED_SIZE];
-    size_t count = 0;
     int rv = 0;
-    fprintf(cli->out, "%s continues this history up to event %s. ", later->path,
-            progress_grouped(number, later->number));
     while (rv == 0 && result != RESCUE_END) {
-        rv = plan_next(dir, rescue, &step, &result, errmsg);
+        enum chat_rejection rejection;
+        rv = plan_next(repeating, rescue, &step, &result);
         if (rv != 0 || result != RESCUE_SEND) continue;
-        if (count++ == 0) fputs("The restore repeats from it:\n", cli->out);
-        rv = apply(cli, dir, rescue, &step, errmsg);
+        rv = apply(repeating, &step.command, step.event->at_ms, &rejection);
+        if (rejection != CHAT_ACCEPTED) rescue_refuse(rescue, rejection);
     }
-    fputs(count == 0 ? "It has no revocation to repeat.\n"
-                     : "To leave those out, restore again with --as-it-was.\n",
-          cli->out);
     rescue_free(rescue);
+    return rv;
+}
+
+/* ---- changes that were taken back ---- */
+
+static bool narrows(const struct event *event, const struct account *person)
+{
+    struct account_body body;
+    if (event->kind == EVENT_ACCOUNT_DEACTIVATED) return person->is_active;
+    if (event->kind == EVENT_GUEST_ROLE_SET) return person->role != ROLE_GUEST;
+    return event->kind == EVENT_ROLE_SET && person->role == ROLE_ADMIN &&
+           account_body_read(&body, event->kind, event->body) && body.role != ROLE_ADMIN;
+}
+
+/* The planner skips a deactivation or a lower role that was taken back. But that has ended some
+ * rights for good, such as the reading of the person's bots. So this repeats both steps. */
+static int repeat_taken_back(struct repeating *repeating, const struct event *event)
+{
+    const struct account *person =
+        accounts_find(fresh_dir_chat(repeating->dir)->accounts, &event->account);
+    if (!account_is_person(person) || !narrows(event, person) || repeating_has(repeating, event))
+        return 0;
+    bool is_role = event->kind != EVENT_ACCOUNT_DEACTIVATED;
+    struct command away = repeating_command(event);
+    struct command back = repeating_new_command(is_role ? EVENT_ROLE_SET : EVENT_ACCOUNT_ACTIVATED);
+    enum chat_rejection rejection;
+    back.account = event->account;
+    if (is_role) back.text = slice_from(role_names[person->role]);
+    repeating_send_as_operator(&away);
+    int rv = apply(repeating, &away, event->at_ms, &rejection);
+    if (rv != 0 || rejection != CHAT_ACCEPTED) return rv;
+    return apply(repeating, &back, event->at_ms, &rejection);
+}
+
+int repeat_access(struct repeating *repeating)
+{
+    int rv = repeat_planned(repeating);
+    for (size_t i = 0; i < repeating->later->count && rv == 0; i++) {
+        struct event event;
+        if (event_decode(&event, shared_slice(repeating->later->events[i]), NULL) == 0)
+            rv = repeat_taken_back(repeating, &event);
+    }
     return rv;
 }

@@ -1,10 +1,9 @@
-/* Repeats in a restored history what a later backup has taken from people's access, with the
- * planner of rescues (chat/rescue/rescue.h). Prints a line for each change. One thread.
+/* Repeats in a restored history what a later one has taken from people's access, with the planner
+ * of rescues (chat/rescue/rescue.h). Prints a line for each change. One thread.
  */
 #pragma once
-#include "offline/fresh_dir.h"
-#include "offline/later_backups.h"
+#include "offline/repeating.h"
 
-/* `fork` is the number of the last restored event. Returns 0, or an error of the store. */
-int repeat_access(const struct cli *cli, struct fresh_dir *dir, uint64_t fork,
-                  const struct later_backup *later, struct errmsg *errmsg);
+/* Needs the events of restore_needs_kind (chat/rescue/rescue_kinds.h). Returns 0, or an error of
+ * the store. */
+int repeat_access(struct repeating *repeating);

@@ -31,9 +31,9 @@
     X(EVENT_ROOM_RENAMED, IN_ORDER)                                                         \
     X(EVENT_ROOM_DESCRIBED, IN_ORDER)                                                       \
     X(EVENT_DESCRIPTION_REMOVED, FIRST)                                                     \
-    X(EVENT_ROOM_ARCHIVED, FIRST, .unless = "no")                                           \
+    X(EVENT_ROOM_ARCHIVED, RESTORED, .unless = "no")                                        \
     X(EVENT_ROOM_BINNED, FIRST, .unless = "no")                                             \
-    X(EVENT_ROOM_ANNOUNCEMENT_SET, FIRST, .unless = "no")                                   \
+    X(EVENT_ROOM_ANNOUNCEMENT_SET, RESTORED, .unless = "no")                                \
     X(EVENT_ROOM_DEFAULT_SET, IN_ORDER)                                                     \
     X(EVENT_ROOM_GROUP_SET, IN_ORDER)                                                       \
     X(EVENT_SLACK_CHANNEL_SET, IN_ORDER)                                                    \

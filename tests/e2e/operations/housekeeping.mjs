@@ -103,5 +103,5 @@ test('every node logs the changes to access that a restore undoes, and restore s
     assert.doesNotMatch(one.log(), /layoffs|olav/i);
   }
   const { err } = await run(['restore', backup, '--data-dir', path.join(cluster.dir, 'new')]);
-  assert.match(err, /so is all access that was taken away.*'access changed'/s);
+  assert.match(err, /taken from people's access after event \d+ is back.*'access changed'/s);
 }));

@@ -1,5 +1,6 @@
-// A restore repeats the revocations of a later backup in the same folder.
+// A restore repeats the revocations and removals of later backups, and of the data that it replaces.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
@@ -13,12 +14,30 @@ const limit = { timeout: deadline(120_000) };
 const newPassword = 'a password that no thief has';
 const tokens = {};
 let cluster, node, secret;
+const texts = ['a pasted password', 'by ola', 'by per', 'in old'];
 
 const cli = (...args) => outputOf(cluster.cli(args));
 const saved = name => path.join(cluster.dir, name);
 const statusOf = async (what, token, body) => (await ask(node, what, token, body)).status;
 const signsIn = async (login, word) =>
   (await statusOf('POST /api/sessions', null, { login, password: word })) !== 401;
+
+/* The lines under a heading of the restore's output. */
+const linesUnder = (heading, out) =>
+  [...out.matchAll(new RegExp(`${heading}.*:\\n((?: {4}.*\\n)+)`, 'g'))].flatMap(([, lines]) =>
+    lines.trim().split(/\n */),
+  );
+
+async function restored(args, options) {
+  const done = await run(['restore', ...args, '--data-dir', node.dataDir], options);
+  assert.equal(done.code, 0, done.err);
+  await outputOf(run(['verify', '--data-dir', node.dataDir]));
+  await node.start().ready();
+  const [repeated, commands] = ['repeats from it', 'does not repeat'].map(heading =>
+    linesUnder(heading, done.out),
+  );
+  return { ...done, repeated, commands };
+}
 
 /* Restores Mon.bak from a folder with these neighbours: their names and bytes. */
 async function restore(neighbours, ...more) {
@@ -29,11 +48,27 @@ async function restore(neighbours, ...more) {
     fs.writeFileSync(path.join(folder, name), bytes);
   await node.stop();
   fs.rmSync(node.dataDir, { recursive: true });
-  const done = await run(['restore', first, '--data-dir', node.dataDir, ...more]);
-  assert.equal(done.code, 0, done.err);
-  await outputOf(run(['verify', '--data-dir', node.dataDir]));
-  await node.start().ready();
-  return { ...done, repeated: done.out.match(/(?<=^ {4})(?!livetea|setpriv).*/gm) ?? [] };
+  return restored([first, ...more]);
+}
+
+/* Gives the stopped node the data that it had after the last backup. Returns a new backup.dir. */
+async function takeLastData() {
+  await node.stop();
+  fs.rmSync(node.dataDir, { recursive: true });
+  execFileSync('cp', ['-a', saved('last'), node.dataDir]);
+  return fs.mkdtempSync(saved('aside-'));
+}
+
+/* The backup comes through a pipe, so the restore sees no other. */
+const replace = (name, backupDir, ...more) =>
+  restored(['-', '--replace', ...more], {
+    input: bytesOf(name),
+    env: { LIVETEA_BACKUP_DIR: backupDir },
+  });
+
+async function textsLeft() {
+  const history = await cli('export', '-');
+  return texts.filter(text => history.includes(`"${text}"`));
 }
 
 async function access() {
@@ -64,9 +99,17 @@ before(async () => {
   for (const login of ['per', 'lisa'])
     await must(node, `PUT /api/rooms/${secret}/members/${login}`, kari);
   await must(node, 'POST /api/rooms', kari, { name: 'old' });
-  const { number } = await must(node, 'POST /api/rooms/lobby/messages', kari, { text: 'keep me' });
+  await must(node, 'POST /api/rooms', kari, { name: 'binned' });
+  const say = (login, room, text) =>
+    must(node, `POST /api/rooms/${room}/messages`, sessions[login], { text });
+  const { number } = await say('kari', 'lobby', 'a pasted password');
+  await say('ola', 'lobby', 'by ola');
+  await say('per', 'lobby', 'by per');
+  await say('kari', 'old', 'in old');
+  await cli('retention', '30d', '--room', secret, '--yes');
   await cli('backup', saved('first'));
 
+  await cli('purge', 'ola', '--yes');
   await cli('accounts', 'deactivate', 'ola');
   await cli('accounts', 'erase', 'ola');
   await cli('bots', 'remove', 'alarm');
@@ -79,39 +122,147 @@ before(async () => {
   await must(node, 'POST /api/me/password', lisa, { password, new_password: newPassword });
   await cli('remove', 'lobby', `${number}`);
   await cli('delete-room', 'old', '--yes');
+  await cli('delete-room', 'binned', '--bin', '--yes');
+  await cli('purge', 'per', '--yes');
+  await cli('retention', '90d', '--yes');
+  await cli('retention', 'forever', '--room', secret, '--yes');
+  await cli('config', 'set', 'files.max_size', '5MB');
+  await until('the purges have ended', async () => (await textsLeft()).length === 0);
   await cli('backup', saved('third'));
+  await node.stop();
+  execFileSync('cp', ['-a', node.dataDir, saved('last')]);
+  await node.start().ready();
 }, limit);
 
 after(() => cluster.down());
 
-test('what a later backup has revoked stays revoked, but deletions are undone', limit, async () => {
-  const { repeated, err } = await restore({
-    'Tue.bak': bytesOf('second'),
-    'Wed.bak.old': bytesOf('third'),
-  });
-  assert.deepEqual(await access(), all(false));
-  assert.deepEqual(repeated, [
-    'erase ola',
-    'remove the bot alarm',
-    'remove per from Plans',
-    'revoke the token of kari',
-    'give lisa their later password',
-  ]);
-  assert.doesNotMatch(err, /Tue|Wed|erased accounts/);
-  const lisa = await signIn(node, 'lisa', newPassword);
-  await must(node, `GET /api/rooms/${secret}/messages`, lisa);
-  await must(node, 'GET /api/rooms/old/messages', lisa);
-  const history = await cli('export', '-');
-  assert.match(history, /keep me/);
-  await until('the name is wiped', () => filesWith(node, 'ola Nordmann').length === 0, 40_000);
+const revocations = [
+  'erase ola',
+  'remove the bot alarm',
+  'remove per from Plans',
+  'revoke the token of kari',
+  'give lisa their later password',
+];
+const changes = [...revocations, 'keep messages forever in Plans'];
+const removals = ['remove 1 message', 'remove 1 message of erased people'];
 
-  fs.writeFileSync(saved('export'), `${history.trimEnd()}\n`);
-  await outputOf(run(['import', saved('export'), '--data-dir', saved('imported')]));
+test(
+  'what a later backup has taken away stays away, apart from deletions in bulk',
+  limit,
+  async () => {
+    const { repeated, commands, out, err } = await restore({
+      'Tue.bak': bytesOf('second'),
+      'Wed.bak.old': bytesOf('third'),
+    });
+    assert.deepEqual(await textsLeft(), ['by per', 'in old']);
+    assert.deepEqual(await access(), all(false));
+    assert.deepEqual(repeated, [...changes, ...removals]);
+    assert.deepEqual(commands, [
+      'livetea delete-room old',
+      'livetea delete-room --bin binned',
+      'livetea purge per',
+      'livetea retention 90d',
+    ]);
+    assert.match(out, /shared settings are undone: files\.max_size\n/);
+    const [, last] = /up to event (\d+)/.exec(out);
+    assert.match(err, new RegExp(`^livetea restore: what was .* after event ${last} is back`));
+    const lisa = await signIn(node, 'lisa', newPassword);
+    await must(node, `GET /api/rooms/${secret}/messages`, lisa);
+    await must(node, 'GET /api/rooms/old/messages', lisa);
+    for (const text of ['ola Nordmann', 'a pasted password', 'by ola'])
+      await until(`"${text}" is wiped`, () => filesWith(node, text).length === 0, 40_000);
+
+    fs.writeFileSync(saved('export'), `${(await cli('export', '-')).trimEnd()}\n`);
+    await outputOf(run(['import', saved('export'), '--data-dir', saved('imported')]));
+
+    for (const command of commands) await cli(...command.split(' ').slice(1), '--yes');
+    await until('the commands have deleted the rest', async () => (await textsLeft()).length === 0);
+  },
+);
+
+test(
+  '--replace repeats from the old data, and --keep-messages undoes the removals',
+  limit,
+  async () => {
+    const backupDir = await takeLastData();
+    const first = await replace('first', backupDir);
+    assert.deepEqual(first.repeated, [...changes, ...removals]);
+    assert.match(first.out, /restore again with --keep-messages/);
+    assert.equal(first.err, '');
+    assert.deepEqual(await access(), all(false));
+
+    await node.stop();
+    const second = await replace('first', backupDir, '--keep-messages');
+    assert.deepEqual(second.repeated, changes);
+    assert.deepEqual(await textsLeft(), texts);
+    assert.deepEqual(await access(), all(false));
+  },
+);
+
+test('a restore of a later backup counts all that came before it', limit, async () => {
+  const backupDir = await takeLastData();
+  await replace('first', backupDir, '--as-it-was');
+  await operate(cluster, 'POST /api/accounts/lisa/deactivate');
+  await node.stop();
+  const { repeated, err } = await replace('second', backupDir);
+  assert.deepEqual(repeated.slice(0, 3), ['deactivate lisa', ...revocations.slice(2, 4)]);
+  assert.deepEqual(await access(), all(false));
+  assert.match(err, /after event \d+ is back/);
+});
+
+test(
+  'damaged old data stops nothing, and the restore says what may be missing',
+  limit,
+  async () => {
+    const store = path.join(node.dataDir, 'history/data.mdb');
+    const spoil = (file, text) => {
+      const bytes = fs.readFileSync(file, 'latin1');
+      assert.ok(bytes.includes(text));
+      fs.writeFileSync(file, bytes.replaceAll(text, text.toUpperCase()), 'latin1');
+    };
+    const cases = [
+      [() => fs.truncateSync(store, 16_384), /Nothing is repeated from the old data/, []],
+      [() => fs.rmSync(store), /Nothing is repeated from the old data/, []],
+      [
+        () => spoil(store, 'credential_ended'),
+        /event \d+ is damaged/,
+        revocations.filter(line => !line.includes('kari')),
+      ],
+      [
+        () => fs.rmSync(path.join(node.dataDir, 'raft'), { recursive: true }),
+        /Raft log do not fit/,
+        revocations,
+      ],
+    ];
+    for (const [damage, note, expected] of cases) {
+      const backupDir = await takeLastData();
+      damage();
+      const { repeated, err } = await replace('first', backupDir);
+      assert.deepEqual(
+        repeated.filter(line => revocations.includes(line)),
+        expected,
+      );
+      assert.match(err, note);
+      assert.match(err, /after event \d+ is back.*'access changed'/s);
+    }
+  },
+);
+
+test('the old data of another chat is named, and gives nothing', limit, async () => {
+  const backupDir = await takeLastData();
+  const other = path.join(top, 'tests/fixtures/format-6/team.backup');
+  const args = ['restore', other, '--replace', '--without-files', '--data-dir', node.dataDir];
+  const { code, out, err } = await run(args, { env: { LIVETEA_BACKUP_DIR: backupDir } });
+  assert.equal(code, 0, err);
+  assert.match(err, /before-\S+ does not continue this backup's history/);
+  assert.doesNotMatch(out, /repeats/);
+  await node.start().ready();
 });
 
 test('--as-it-was repeats nothing', limit, async () => {
   const { repeated } = await restore({ 'Wed.bak': bytesOf('third') }, '--as-it-was');
   assert.deepEqual(await access(), all(true));
+  assert.deepEqual(await textsLeft(), texts);
   assert.deepEqual(repeated, []);
 });
 
