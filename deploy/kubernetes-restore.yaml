@@ -1,6 +1,7 @@
-# Restores the newest backup into a new volume for the pod livetea-0. Change the image and the size
-# of the volume, and follow docs/kubernetes.md. Afterwards, delete only the Job: `kubectl delete -f`
-# with this file deletes the restored data, too.
+# Restores the newest backup into the volume of the pod livetea-0, and makes that volume if it is
+# lost. Set the image and the size of the volume as in kubernetes.yaml, and follow
+# docs/kubernetes.md. Afterwards, delete only the Job: `kubectl delete -f` with this file deletes the
+# restored data, too.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -34,9 +35,11 @@ spec:
       containers:
         - name: restore
           image: registry.example/livetea:0.8.0
-          args: [restore, /var/backups/livetea] # or one file, such as /var/backups/livetea/Mon.bak
+          # The folder, or one file such as /var/backups/livetea/Mon.bak
+          args: [restore, /var/backups/livetea, --replace]
           env:
             - { name: LIVETEA_NODE_NAME, value: livetea-0 }
+            - { name: LIVETEA_BACKUP_DIR, value: /var/backups/livetea }
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 2Gi }

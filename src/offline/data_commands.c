@@ -145,7 +145,7 @@ void data_warn_of_undone(const struct args *args, const char *what)
 {
     cli_report(args->cli, args->command->name, 0,
                "%s\nBefore you let people in, search a node's log for 'access changed', and repeat "
-               "each one:\n/-/help/backups#access-after-a-restore",
+               "each one:\n/-/help/backups#repeat-later-changes-from-the-log",
                what);
 }
 

@@ -203,11 +203,13 @@ export class Kubernetes {
       'exec (?:-i )?(\\S+) -- .*': target =>
         this.#exec(target, words.slice(words.indexOf('--') + 1)),
       'scale deploy/livetea-backup --replicas=(\\d)': count => this.#scaleBackup(Number(count)),
-      'delete statefulset livetea --ignore-not-found': async () => {
+      'delete statefulset livetea --ignore-not-found --cascade=foreground': async () => {
         await Promise.all(this.cluster.up.map(pod => pod.stop()));
       },
       'delete pvc -l app=(\\S+)': app => this.#deleteClaims((_, labels) => labels.app === app),
       'delete pvc (\\S+) --wait=false': claim => this.#deleteClaims(name => name === claim),
+      'delete pvc (.+) --ignore-not-found': claims =>
+        this.#deleteClaims(name => claims.split(' ').includes(name)),
       'delete pod (\\S+)': async name => {
         await this.cluster.up.find(pod => pod.name === name)?.stop();
         this.schedule();

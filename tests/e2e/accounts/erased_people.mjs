@@ -246,7 +246,10 @@ test('commands say nothing about a proxy or other nodes that the chat lacks', li
   };
   await addPerson(cluster, 'kari');
   const trial = await restore('trial', { LIVETEA_NODE_DATA_DIR: cluster.nodes[0].dataDir });
-  assert.match(trial, /is not affected.*livetea verify.*help\/backups#access-after-a-restore/s);
+  assert.match(
+    trial,
+    /is not affected.*livetea verify.*help\/backups#repeat-later-changes-from-the-log/s,
+  );
   assert.doesNotMatch(trial, /proxy|guest|oidc|Start|sign in|members invite/);
   const real = await restore('real', {});
   assert.match(real, /must sign in again.*Start that node/s);

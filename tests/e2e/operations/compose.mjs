@@ -52,7 +52,11 @@ function oneNode() {
   test('a restore brings back a message and its file', limit, async () => {
     await writeWithFile();
     await follow('Back up');
-    await engine.type(block('Restore', 1));
+    const bots = words => engine.type(`docker compose exec tea-1 livetea bots ${words}`);
+    await bots('add alarm');
+    await engine.type('docker compose exec tea-1 livetea backup chat.bak --force');
+    await bots('remove alarm');
+    assert.match(await engine.type(block('Restore', 1)), /remove the bot alarm/);
     await hasMessageAndFile('tea-1');
   });
 

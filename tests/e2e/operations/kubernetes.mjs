@@ -136,6 +136,13 @@ test('two emptied nodes found nothing, and the data of the third is rescued', as
   await kube.type(`${rescue}\n${recipe('Restore')}`);
   await allVote(kube, 3);
   await check();
+
+  const bots = words => kube.type(`kubectl exec livetea-0 -- livetea bots ${words}`);
+  await bots('add alarm');
+  await kube.type(rescue.replace('rescued', 'later'));
+  await bots('remove alarm');
+  assert.match(await kube.type(recipe('Restore')), /remove the bot alarm/);
+  await allVote(kube, 3);
 });
 
 test('a restore from a copy ends with three voters, and old volumes do not disturb it', async t => {
@@ -144,7 +151,8 @@ test('a restore from a copy ends with three voters, and old volumes do not distu
   await kube.type(recipe('Copy the backups out'));
   await stopAll(kube);
   fs.renameSync(dataOf(kube, kube.pods[2]), kube.volume('old'));
-  await kube.type(`${blocks('Restore')[0]}\nkubectl delete pvc -l app=livetea-backup`);
+  const lose = ['livetea', 'livetea-backup'].map(app => `kubectl delete pvc -l app=${app}`);
+  await kube.type([blocks('Restore')[0], ...lose].join('\n'));
 
   assert.match(
     await kube.type(`${recipe('Copy the backups in')}\n${recipe('Restore')}`),
