@@ -1019,6 +1019,7 @@ paths:
       tags: [Administration]
       operationId: listRescue
       summary: List the changes that this node could not bring back into the chat
+      description: 503 with `busy` while the node still adds to an earlier list.
       security: [{administrator: []}]
       parameters:
         - {name: from, in: query, description: The `next` of the page before, schema: {type: integer, minimum: 0, maximum: 4294967295, default: 0}}
@@ -1035,15 +1036,16 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [type, id, at, why]
+                      required: [type, id, at, summary, why]
                       properties:
                         type: {type: string, description: As in `Event`}
                         id: {type: string}
                         at: {type: string, format: date-time}
+                        summary: {type: string, description: 'What happened, in the words of the audit log'}
                         sender: {type: string, description: A login or a name}
                         room: {type: string, description: Its title}
                         account: {type: string, description: The login that the change is about}
-                        text: {type: string, description: Only of a message whose sender's account was lost}
+                        text: {type: string, description: The present text of a message that was sent or scheduled}
                         why: {type: string, description: A sentence for the operator}
                   next: {type: integer, nullable: true, description: Null on the last page}
         '400': {$ref: '#/components/responses/NotUnderstood'}

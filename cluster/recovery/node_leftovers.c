@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/log.h"
+#include "chat/body.h"
 #include "chat/rescue/overruling.h"
 #include "chat/rooms/room.h"
 #include "cluster/node_state.h"
@@ -10,13 +11,62 @@
 
 enum { TICK_EVENTS = 1000, AGE_EVERY_MS = 10 * 1000 };
 
+/* ---- acts ---- */
+
+/* Returns the key of the act that the event belongs to. Its kind is that of the main event. */
+static struct target act_of(const struct event *event)
+{
+    enum event_kind kind = general_kind(event->kind);
+    if (is_message(event) || is_edit_kind(kind))
+        return (struct target){.kind = EVENT_MESSAGE_SENT,
+                               .about = is_message(event) ? event->number : event->about,
+                               .who = event->sender_id};
+    if (kind == EVENT_SETTINGS_SHARED || kind == EVENT_SETTINGS_NAMED)
+        return (struct target){.kind = EVENT_SETTINGS_NAMED};
+    if (event->kind == EVENT_LOGIN_SET || kind == EVENT_TOKEN_SET || kind == EVENT_ALL_EVENTS_SET)
+        kind = EVENT_ACCOUNT_CREATED;
+    if (kind == EVENT_FORMER_LOGIN_SET) kind = EVENT_LOGIN_SET;
+    return (struct target){.kind = kind, .who = event->account};
+}
+
+static bool is_detail(const struct targets *acts, const struct event *event)
+{
+    struct id_list people = {.count = 0};
+    struct target act = act_of(event);
+    if (event->kind == EVENT_ROOM_CREATED) (void)id_list_read(&people, event->body);
+    for (size_t i = 0; i < people.count; i++) /* a conversation with a lost account */
+        if (targets_last(acts,
+                         (struct target){.kind = EVENT_ACCOUNT_CREATED, .who = people.ids[i]}))
+            return true;
+    return act.kind != general_kind(event->kind) && targets_last(acts, act) != 0;
+}
+
+size_t node_leftovers_count(struct node *node)
+{
+    struct leftovers *left = &node->rescuing.file.left;
+    struct targets acts = {NULL};
+    if (left->acts != 0) return left->acts;
+    for (size_t i = 0; i < left->count; i++) {
+        const struct event *event = &left->all[i].event;
+        struct target act = act_of(event);
+        if (act.kind == general_kind(event->kind)) targets_set(&acts, act, event->number);
+    }
+    for (size_t i = 0; i < left->count; i++) {
+        left->all[i].is_detail = is_detail(&acts, &left->all[i].event);
+        left->acts += !left->all[i].is_detail;
+    }
+    targets_close(&acts);
+    return left->acts;
+}
+
 /* ---- for people ---- */
 
 bool node_rescue_leftover(const struct node *node, size_t place, struct rescue_leftover *leftover)
 {
     const struct leftovers *left = &node->rescuing.file.left;
     if (place >= left->count) return false;
-    *leftover = (struct rescue_leftover){left->all[place].event, left->all[place].why};
+    const struct leftover *one = &left->all[place];
+    *leftover = (struct rescue_leftover){one->event, one->why, one->is_detail};
     return true;
 }
 
@@ -25,11 +75,11 @@ int node_rescue_dismiss(struct node *node, size_t *count, struct errmsg *errmsg)
     struct rescuing *rescuing = &node->rescuing;
     struct rescue_file rest = rescuing->file;
     rest.left.count = 0;
-    *count = rescuing->file.left.count;
+    *count = node_leftovers_count(node);
     if (*count == 0 && !rescuing->is_damaged) return 0;
     int rv = rescue_file_save(&rest, node_data_path(node), errmsg);
     if (rv != 0) return rv;
-    log_warn("the rest of a rescue is dismissed", "events=%zu", *count);
+    log_warn("the rest of a rescue is dismissed", "changes=%zu", *count);
     leftovers_close(&rescuing->file.left);
     rescuing->is_damaged = false;
     if (rest.parts_count == 0)
@@ -142,6 +192,16 @@ static void follow_history(struct node *node)
     /* After an error, a later tick goes on, when the event is mended. */
     (void)event_reader_from(sweep.reader, rescuing->swept + 1, TICK_EVENTS, follow_event, &sweep);
     event_reader_close(sweep.reader);
+}
+
+bool node_rescue_prepare(struct node *node)
+{
+    const struct rescuing *rescuing = &node->rescuing;
+    if (rescuing->file.left.count == 0) return true;
+    if (rescuing->file.parts_count > 0 || !node->raft_is_open) return false;
+    follow_history(node);
+    (void)node_leftovers_count(node);
+    return rescuing->swept >= node->guard.durable;
 }
 
 /* ---- retention times ---- */

@@ -5,8 +5,11 @@
  * all, for example from a browser's outbox. For the domain thread; node.h has the rest.
  */
 #pragma once
+#include <stddef.h>
 #include <stdint.h>
 
 struct node;
 
 void node_leftovers_tick(struct node *node, uint64_t now_ms);
+/* Counts acts as people see them: a new account with its login, or a message with its edits. */
+size_t node_leftovers_count(struct node *node);

@@ -287,7 +287,7 @@ static void report(struct node *node)
     } else if (file->left.count > 0) {
         node_healing(node, HEALING_RESCUE, HEALING_STUCK,
                      "Changes that it could not bring back: %zu. Run livetea rescue on %s.",
-                     file->left.count, node->options.name);
+                     node_leftovers_count(node), node->options.name);
     } else if (node->healings.of[HEALING_RESCUE].step != HEALING_NONE) {
         node_healing(node, HEALING_RESCUE, HEALING_DONE,
                      "Changes that it has brought back: %" PRIu64 ". Nothing is left.",

@@ -39,6 +39,7 @@ void leftovers_add(struct leftovers *left, struct leftover leftover)
     (void)event_decode(&leftover.event, shared_slice(leftover.bytes), NULL);
     left->all = mem_room(left->all, left->count, &left->size, sizeof *left->all);
     left->all[left->count++] = leftover;
+    left->acts = 0;
 }
 
 void leftovers_remove(struct leftovers *left, size_t place)
@@ -47,6 +48,7 @@ void leftovers_remove(struct leftovers *left, size_t place)
     shared_unref(gone->bytes);
     mem_free(gone->why);
     memmove(gone, gone + 1, (--left->count - place) * sizeof *gone);
+    left->acts = 0;
 }
 
 void leftovers_close(struct leftovers *left)

@@ -27,11 +27,13 @@ struct leftover {
     char *why;
     struct shared *bytes;
     struct event event; /* points into `bytes` */
+    bool is_detail;     /* of another leftover's act; not stored */
 };
 
 struct leftovers {
     struct leftover *all;
     size_t count, size;
+    size_t acts; /* the leftovers that are no details; 0 after a change, until they are counted */
 };
 
 struct rescue_file {          /* begins as zeros */

@@ -11,10 +11,12 @@ static void on_returned(void *owner, const struct round_trip *trip)
     const struct rescue_msg *msg = (const struct rescue_msg *)trip;
     if (msg->status == ERR_CLOSED) {
         context_error(ctx, 503, "stopping", "This node is stopping.");
+    } else if (msg->status == ERR_BUSY) {
+        context_error(ctx, 503, "busy", "This node has not finished its rescue. Try again later.");
     } else if (msg->status != 0) {
         context_error(ctx, 500, "unwritable", "Cannot dismiss the rest: %s.", msg->errmsg.text);
     } else if (msg->is_dismissal) {
-        log_info("an administrator dismissed the rest of a rescue", "events=%zu", msg->dismissed);
+        log_info("an administrator dismissed the rest of a rescue", "changes=%zu", msg->dismissed);
         json_add_u64(context_begin_json(ctx), "dismissed", msg->dismissed);
         context_end_json(ctx, 200);
     } else {

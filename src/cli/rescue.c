@@ -24,10 +24,7 @@ static void print_leftover(FILE *file, const struct json *left)
 {
     LOCAL_BUF(out, RESPONSE_MAX);
     add_field(&out, "", left, "at");
-    add_field(&out, " ", left, "type");
-    add_field(&out, " for ", left, "account");
-    add_field(&out, " in ", left, "room");
-    add_field(&out, " by ", left, "sender");
+    add_field(&out, " ", left, json_get(left, "summary") != NULL ? "summary" : "type");
     for (struct slice text = json_text(left, "text"); text.len > 0;) {
         buf_add(&out, slice_of("\n  > "));
         text_add_plain(&out, slice_cut(&text, '\n'));

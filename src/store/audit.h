@@ -30,6 +30,8 @@ struct audit_entry {
     char settings[1024];            /* the names for EVENT_SETTINGS_SHARED, or empty if unknown */
 };
 
+/* Fills in what the event itself says. A settings_named stands for its settings_shared. */
+void audit_entry_of(struct audit_entry *entry, const struct event *event);
 /* Describes the event with this number. The caller checks who may see that. Returns 0 or an error
  * of the reader. */
 int audit_entry_read(struct audit_entry *entry, struct event_reader *reader, uint64_t number);

@@ -11,6 +11,7 @@
 #include "chat/accounts/all_accounts.h"
 #include "chat/accounts/mailed_links.h"
 #include "node/worker/web_thread.h"
+#include "pages/audit_sentence.h"
 #include "pages/phrase.h"
 #include "slack/ids.h"
 
@@ -285,42 +286,6 @@ void list_audit(struct request_context *ctx, enum audit_list list, uint64_t befo
     web_thread_barrier(ctx->thread, on_barrier, reading);
 }
 
-static bool is_leaving(const struct audit_entry *entry)
-{
-    return entry->kind == EVENT_MEMBER_REMOVED && sender_id_equal(&entry->by, &entry->account);
-}
-
-/* The kind's sentence (chat/kinds.h), unless the subject's role or a detail calls for another. */
-static const char *find_sentence(const struct audit_entry *entry, bool is_bot)
-{
-    static const char *const ways[WAYS] = {AUDIT_("%1$s signed in with a password (%2$s)"),
-                                           AUDIT_("%1$s signed in through the provider (%2$s)"),
-                                           AUDIT_("%1$s signed in through the proxy (%2$s)")};
-    static const char *const tokens[ACCESS_LEVELS] = {
-        [ACCESS_READ] = AUDIT_("%1$s made a token that reads: %2$s"),
-        [ACCESS_WRITE] = AUDIT_("%1$s made a token that reads and posts: %2$s"),
-        [ACCESS_FULL] = AUDIT_("%1$s made a token with full access: %2$s")};
-    enum event_kind kind = entry->kind;
-    bool is_admin = entry->role == ROLE_ADMIN, is_new = kind == EVENT_ACCOUNT_CREATED;
-    if (is_new && sender_id_equal(&entry->by, &entry->account))
-        return is_admin ? AUDIT_("%s joined as an administrator") : AUDIT_("%s joined");
-    if (kind == EVENT_GUEST_CREATED && sender_id_equal(&entry->by, &entry->account))
-        return AUDIT_("%s joined as a guest");
-    if (is_bot && is_new) return AUDIT_("%1$s added the bot %2$s");
-    if (is_bot && kind == EVENT_ACCOUNT_DEACTIVATED) return AUDIT_("%1$s removed the bot %2$s");
-    if (is_admin && is_new) return AUDIT_("%1$s added %2$s as an administrator");
-    if (is_admin && kind == EVENT_ROLE_SET) return AUDIT_("%1$s made %2$s an administrator");
-    if (is_admin && kind == EVENT_INVITATION_MADE)
-        return AUDIT_("%s made an invitation for an administrator");
-    if (kind == EVENT_ROOM_RETENTION_SET && entry->retention_s == RETENTION_DEFAULT)
-        return AUDIT_("%1$s set %2$s to keep messages as long as the chat");
-    if (entry->is_undoing) return AUDIT_("%1$s took %2$s out of the bin");
-    if (is_leaving(entry)) return AUDIT_("%1$s left %2$s");
-    if (entry->token[0] != '\0') return tokens[entry->access];
-    if (entry->settings[0] != '\0') return AUDIT_("%1$s changed the shared settings: %2$s");
-    return entry->client[0] != '\0' ? ways[entry->way] : event_kinds[kind].audit_words;
-}
-
 /* Administrators may not know the titles of private rooms. */
 static void add_room(struct buf *out, const struct audit_entry *entry, uint8_t language)
 {
@@ -330,17 +295,6 @@ static void add_room(struct buf *out, const struct audit_entry *entry, uint8_t l
         buf_add(out, slice_from(trc(language, "in place of a #room", "a direct conversation")));
     else
         buf_add(out, slice_from(trc(language, "in place of a #room", "a private room")));
-}
-
-static void add_detail(struct buf *out, const struct audit_entry *entry, uint8_t language)
-{
-    list_add_client(out, entry->client, language);
-    buf_add(out, slice_from(entry->settings));
-    buf_add(out, slice_from(entry->item));
-    buf_add(out, slice_from(entry->token));
-    if (entry->kind == EVENT_SIGN_IN_RULE_SET) buf_add(out, slice_from(rule_names[entry->rule]));
-    if (entry->kind == EVENT_ROOM_RETENTION_SET || entry->kind == EVENT_RETENTION_SET)
-        retention_add_words(out, entry->retention_s, language);
 }
 
 static void add_subjects(struct buf *out, const struct request_context *ctx,
@@ -354,33 +308,26 @@ static void add_subjects(struct buf *out, const struct request_context *ctx,
     }
 }
 
-/* The values are the sender, then the subject, the room and the detail, if the entry has them. */
 void list_add_sentence(struct buf *out, const struct request_context *ctx,
                        const struct audit_entry *entry, uint8_t language)
 {
     const struct accounts *accounts = ctx->accounts;
     const struct account *account = accounts_find(accounts, &entry->account);
-    struct word values[4] = {WORD_TEXT(list_login(accounts, &entry->by, language))};
-    size_t count = 1;
     LOCAL_BUF(subjects, RESPONSE_MAX);
     LOCAL_BUF(room, RESPONSE_MAX);
-    LOCAL_BUF(detail, RESPONSE_MAX);
-    LOCAL_BUF(act, RESPONSE_MAX);
+    LOCAL_BUF(client, RESPONSE_MAX);
     if (entry->room[0] != '\0') add_room(&room, entry, language);
-    add_detail(&detail, entry, language);
+    list_add_client(&client, entry->client, language);
     add_subjects(&subjects, ctx, entry, language);
-    struct slice subject = buf_slice(&subjects);
+    struct audit_names names = {.by = list_login(accounts, &entry->by, language),
+                                .subject = buf_slice(&subjects),
+                                .room = buf_slice(&room),
+                                .client = buf_slice(&client),
+                                .is_bot = account_is_bot(account)};
     if (account == NULL)
-        subject = slice_from(trc(language, "in place of a login", "a sender without an account"));
-    if (detail.len == 0 && event_kinds[entry->kind].subject != SUBJECT_ROOM && !is_leaving(entry))
-        values[count++] = WORD_TEXT(subject);
-    if (room.len > 0) values[count++] = WORD_TEXT(buf_slice(&room));
-    values[count++] = WORD_TEXT(buf_slice(&detail));
-    bool is_invited = accounts_find(accounts, &entry->inviter) != NULL;
-    words_add(is_invited ? &act : out, false,
-              tr(language, find_sentence(entry, account_is_bot(account))), values, count);
-    if (!is_invited) return;
-    /* Translators: %1$s is a whole line of the audit log, such as "ola joined as a guest". */
-    words_text(out, tr(language, "%1$s, invited by %2$s"), WORD_TEXT(buf_slice(&act)),
-               WORD_TEXT(list_login(accounts, &entry->inviter, language)));
+        names.subject =
+            slice_from(trc(language, "in place of a login", "a sender without an account"));
+    if (accounts_find(accounts, &entry->inviter) != NULL)
+        names.inviter = list_login(accounts, &entry->inviter, language);
+    audit_add_sentence(out, entry, &names, language);
 }

@@ -195,7 +195,9 @@ static enum verdict choose_sender(const struct plan *plan)
         sender_id_of_api(&plan->command->sender_id, plan->command->sender);
         return VERDICT_SEND;
     }
-    if (event->kind == EVENT_ROOM_CREATED && sender != NULL) return VERDICT_SEND;
+    /* The listed creation of a direct conversation says who its people are. */
+    if (event->kind == EVENT_ROOM_CREATED)
+        return sender != NULL ? VERDICT_SEND : VERDICT_NO_ACCOUNT;
     if (!is_message(event) && !is_edit_kind(event->kind)) return VERDICT_DONE;
     return sender == NULL ? VERDICT_NO_ACCOUNT : VERDICT_ERASED;
 }
@@ -302,8 +304,9 @@ static bool is_put_off(const struct rescue *rescue, const struct lost_event *los
 {
     if (rescue_way_of(&lost->event) != RESCUE_FIRST) return false;
     if (verdict == VERDICT_NO_ROOM || verdict == VERDICT_DELETED) return true;
-    return verdict == VERDICT_DONE && rescue->pass != PASS_REST &&
-           (lost->is_undone || !is_roomless_kind(lost->event.kind));
+    if (rescue->pass == PASS_REST) return false;
+    return verdict == VERDICT_NO_ACCOUNT || /* so that it is listed in its order */
+           (verdict == VERDICT_DONE && (lost->is_undone || !is_roomless_kind(lost->event.kind)));
 }
 
 /* Finds the next event that needs a verdict. Returns false if there is none. */
@@ -318,11 +321,14 @@ static bool advance(struct rescue *rescue)
     return false;
 }
 
-/* The driver keeps the event, where no cancellation could reach the text of a schedule. */
-static enum rescue_result leave(struct rescue *rescue, struct rescue_step *step)
+/* The driver keeps the event, where the owner of a schedule could not cancel its text. */
+static enum rescue_result leave(struct rescue *rescue, const struct chat *chat,
+                                struct rescue_step *step)
 {
     struct lost_event *lost = &rescue->part.events[rescue->place];
-    if (lost->event.kind == EVENT_SCHEDULE_SET) lost_event_erase(lost);
+    if (lost->event.kind == EVENT_SCHEDULE_SET &&
+        accounts_find(chat->accounts, &lost->event.account) != NULL)
+        lost_event_erase(lost);
     step->bytes = lost->bytes;
     return RESCUE_LEAVE;
 }
@@ -337,7 +343,7 @@ enum rescue_result rescue_next(struct rescue *rescue, const struct rescue_presen
         if (rescue->refusal != NULL) {
             rescue->refusal = NULL;
             rescue->is_done[rescue->place] = true;
-            return leave(rescue, step);
+            return leave(rescue, present->chat, step);
         }
         if (i == TURN_EVENTS || !scan(rescue, present)) return RESCUE_WAIT;
         struct plan plan = {.part = &rescue->part,
@@ -362,7 +368,8 @@ enum rescue_result rescue_next(struct rescue *rescue, const struct rescue_presen
         }
         rescue->is_done[rescue->place] = true;
         step->why = reasons[verdict];
-        if (verdict != VERDICT_DONE && rescue->scope == RESCUE_ALL) return leave(rescue, step);
+        if (verdict != VERDICT_DONE && rescue->scope == RESCUE_ALL)
+            return leave(rescue, present->chat, step);
     }
     return RESCUE_END;
 }

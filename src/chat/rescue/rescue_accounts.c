@@ -208,7 +208,9 @@ enum verdict plan_for_account(struct plan *plan)
     enum rescue_way way = rescue_way_of(event);
     if (event->kind == EVENT_ACCOUNTS_ENABLED) return account == NULL ? VERDICT_SEND : VERDICT_DONE;
     /* The listed creation of an account stands for all that happened to it. Its login is listed
-     * too, because that says who it is. */
+     * too, because that says who it is, and so are the texts that it has scheduled. */
+    if (account == NULL && event->kind == EVENT_SCHEDULE_SET && !event->is_erased)
+        return VERDICT_NO_ACCOUNT;
     if (account == NULL && way != RESCUE_LISTED) return VERDICT_DONE;
     if (account != NULL && account->is_erased) return VERDICT_DONE;
     struct target erasure = {.kind = EVENT_ACCOUNT_ERASED, .who = event->account};

@@ -102,6 +102,7 @@
     X(EVENT_EMOJI_SET, IN_ORDER)                                                            \
     X(EVENT_PUSH_ENDED, FIRST)                                                              \
     X(EVENT_SETTINGS_SHARED, LISTED)                                                        \
+    X(EVENT_SETTINGS_NAMED, LISTED) /* the names outlive the replaced values */             \
     /* scheduled messages. One that comes back is paused */                                 \
     X(EVENT_SCHEDULE_SET, FIRST)                                                            \
     X(EVENT_SCHEDULE_DONE, FIRST) /* only one that ends its schedule */                     \
@@ -112,7 +113,6 @@
     X(EVENT_APP_LEASE_SET, NEEDLESS)                                                        \
     X(EVENT_MAIL_SENT, NEEDLESS)                                                            \
     X(EVENT_MAIL_REFUSED, NEEDLESS)                                                         \
-    X(EVENT_SETTINGS_NAMED, NEEDLESS)                                                       \
     X(EVENT_RESCUE_SKIPPED, NEEDLESS)                                                       \
     X(EVENT_TIME_SET_BACK, NEEDLESS)
 

@@ -189,6 +189,7 @@ test("P1: an erased person's lost message is listed, also after a kill", limit, 
 
 function testTeam(size) {
   const newPassword = 'a password that no thief has';
+  const due = new Date(Date.now() + 86_400_000).toISOString().replace(/\.\d+/, '');
   const lobby = '/api/rooms/lobby/messages';
   const tokens = {};
   const seen = {};
@@ -229,7 +230,22 @@ function testTeam(size) {
     await operate(cluster, 'POST /api/accounts/per/deactivate');
     await must(node, 'POST /api/me/password', lisa, { password, new_password: newPassword });
     tokens.nils = await addPerson(cluster, 'nils');
-    await say(node, 'nils', 'from a newcomer');
+    const draft = await say(node, 'nils', 'a draft');
+    await must(node, `PATCH ${lobby}/${draft.number}`, tokens.nils, { text: 'from a newcomer' });
+    const { room } = await must(node, 'POST /api/direct', tokens.nils, { with: ['kari'] });
+    await say(node, 'nils', 'only for kari', { room });
+    await say(node, 'kari', 'only for nils', { room });
+    const later = { room, text: 'for later', due };
+    await must(node, 'POST /api/me/scheduled', tokens.nils, later);
+    await operate(cluster, 'POST /api/accounts/lisa/login', { login: 'elisa' });
+    await operate(cluster, 'POST /api/rooms/lobby/retention', { keep: '90d', confirm: true });
+    await say(node, 'spam', 'GONE with a purge');
+    await operate(cluster, 'POST /api/senders/spam/purge', { confirm: true });
+    for (const setting of [
+      ['files.max_size', '5MB'],
+      ['chat.message_max', '3000'],
+    ])
+      await outputOf(cluster.cli(['config', 'set', ...setting, '-n', node.url]));
     // These do not return, so the lost numbers stay higher than the chat's.
     for (let i = 0; i < 20; i++) {
       const login = i % 2 === 0 ? 'kari' : 'nils';
@@ -258,7 +274,7 @@ function testTeam(size) {
     ({ A, b } = rolesOf(cluster));
     tokens.kari = await addMailPerson(team, 'kari', { role: 'admin' });
     tokens.lisa = await addMailPerson(team, 'lisa');
-    for (const login of ['ola', 'per']) tokens[login] = await addPerson(cluster, login);
+    for (const login of ['ola', 'per', 'spam']) tokens[login] = await addPerson(cluster, login);
     tokens.bot = (await outputOf(cluster.cli(['bots', 'add', 'alarm', '--read']))).trim();
     device = await subscribe(A[0], tokens.ola, service);
     seen.old = (await say(A[0], 'kari', 'GONE from before')).number;
@@ -363,8 +379,29 @@ function testTeam(size) {
     for (const method of ['GET', 'DELETE'])
       assert.equal((await ask(A[0], `${method} /api/cluster/rescue`, tokens.kari)).status, 401);
     const list = await rescue(A[0]);
-    assert.match(list, /Z account_created for nils/);
-    assert.match(list, /message_sent in #lobby by nils\n {2}> from a newcomer\n {2}The chat lacks/);
+    // The people of a conversation are in the order of their random ids.
+    const items = [
+      ...list.replaceAll('nils and kari', 'kari and nils').matchAll(/Z (.*)\n(?: {2}> (.*)\n)?/g),
+    ];
+    assert.deepEqual(
+      items.map(([, summary, text]) => [summary, text].filter(Boolean).join(' > ')),
+      [
+        'the command line added nils',
+        'nils wrote in #lobby > from a newcomer',
+        'nils wrote in the conversation of kari and nils > only for kari',
+        'kari wrote in the conversation of kari and nils > only for nils',
+        `nils scheduled a message in the conversation of kari and nils, for ${due} > for later`,
+        'the command line changed the login of lisa: elisa',
+        'the command line set #lobby to keep messages for 90 days',
+        'the command line deleted all messages of spam',
+        'the command line changed the shared settings: files.max_size',
+        'the command line changed the shared settings: chat.message_max',
+      ],
+    );
+    assert.match(
+      (await statusAt(A[0])).out,
+      new RegExp(`could not bring back: ${items.length}\\.`),
+    );
     const { text, value } = await A[0].admin('GET', 'rescue');
     assert.doesNotMatch(text, /GONE|argon|scrypt/);
     assert.deepEqual((await A[0].admin('GET', 'rescue?from=1')).value.left, value.left.slice(1));
