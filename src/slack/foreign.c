@@ -127,7 +127,9 @@ static void add_inert(struct slack_text *text, struct slice words, bool is_ident
 {
     bool is_code = slack_text_last(text) == '`';
     LOCAL_BUF(shown, words.len);
-    words = unseen_without_hidden(&shown, words);
+    LOCAL_BUF(masked, words.len);
+    secrets_add_without_own(&masked, unseen_without_hidden(&shown, words));
+    words = buf_slice(&masked);
     for (size_t i = 0, w_count = 0; i < VALUE_MAX && words.len > 0; i++) {
         struct slice sign = slice_first(words, text_prefix(words, 1));
         uint32_t last = slack_text_last(text), point = text_next(&words);
@@ -172,6 +174,9 @@ static bool add_row(struct writer *writer, const struct row *row)
     size_t title = text->out->len;
     if (fill(writer, row->title)) slack_text_style(text, title, SLACK_BOLD);
     struct slice link = value_at(writer, slice_from(row->link));
+    LOCAL_BUF(masked, link.len);
+    secrets_add_without_own(&masked, link);
+    link = buf_slice(&masked);
     if (slice_starts(link, slice_of("https://")) || slice_starts(link, slice_of("http://")))
         slack_text_link(text, title, link);
     slack_text_end_line(text);

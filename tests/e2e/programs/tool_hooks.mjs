@@ -277,6 +277,39 @@ test('values that are plainly credentials are masked, and alerts stay', limit, a
   assert.equal(await hook(plain.replaceAll('&', '\\u0026').replaceAll('/', '\\/')), masked);
 });
 
+test("the chat's own tokens and keys are masked wherever they are", limit, async () => {
+  const payload = part => ({
+    url: `${node.url}/api/hooks/public:ops/lvt_${part(token.slice(4))}`,
+    bare: `xoxb-lvt_${part(kari.slice(4))}`,
+    escaped: `next=%2Fapi%2Fhooks%2Flvt_${part(token.slice(4))}%2F`,
+    user: `https://lvt_${part(token.slice(4))}:${part('x')}@chat.example`,
+    [`lvj_${part('a-B_'.repeat(16))}`]: [`whsec_${part(`${'a/B+'.repeat(10)}abc=`)}`],
+    Message: JSON.stringify({ hook: `lvt_${part(token.slice(4))}` }),
+    stay: 'lvt_count is 3, and tokens begin with lvt_',
+  });
+  const masked = `\`\`\`\n${JSON.stringify(payload(() => '(hidden)'))}\n\`\`\``;
+  const plain = JSON.stringify(payload(secret => secret));
+  assert.equal(await hook(plain), masked);
+  assert.equal(await hook(plain.replaceAll('_', '\\u005f').replaceAll('/', '\\/')), masked);
+  const leak = { ...issue, title: `404 for ${token}`, html_url: `${site}/${token}` };
+  const summary = await github('issues', { action: 'opened', issue: leak });
+  assert.match(summary, /404 for lvt_\(hidden\)/);
+  assert.ok(!summary.includes(token.slice(4)), summary);
+});
+
+test('other names of secrets are masked, also as options', limit, async () => {
+  const names = ['pwd', 'pass', 'smtpPass', 'passphrase', 'Set-Cookie', 'signing_key'];
+  const payload = value => ({
+    ...Object.fromEntries(names.map(name => [name, value('s3')])),
+    credentials: value({ user: 'a' }),
+    secrets: value({ DB: 'b' }),
+    command: `mysql --password=${value('c')} --api-key="${value('d e')}" --user=app`,
+    stay: { pass: 41, fail: 2, bypass: 'cache', passed: 'all' },
+  });
+  const masked = JSON.stringify(payload(() => '(hidden)'));
+  assert.equal(await hook(payload(secret => secret)), `\`\`\`\n${masked}\n\`\`\``);
+});
+
 test('a mask takes whole characters', limit, async () => {
   const shown = await hook(JSON.stringify({ error: 'field "password": überprüfen 設定' }));
   assert.ok(shown.includes('(hidden)\\" 設定'), shown);
