@@ -65,6 +65,7 @@ test('an agency works for two customers', async () => {
   const roles = { kari: 'admin', gus: 'guest', 'bolt.guest': 'guest' };
   for (const login of ['kari', 'ola', 'siri', 'gus', 'bolt.guest', 'bolt.manager'])
     tokens[login] = await addPerson(site.cluster, login, { role: roles[login] ?? 'member' });
+  for (const login of ['ola', 'siri']) await as(login, 'PATCH /api/me', { title: 'Designer' });
   tokens.deploy = (await command('POST /api/bots', { name: 'deploy' })).token;
   await create('bolt-launch');
   await as('kari', 'PATCH /api/rooms/bolt-launch', { name: 'bolt-blåbær', group: true });
@@ -102,6 +103,11 @@ test("the export for one customer names nothing of the other's", async () => {
   const read = name => JSON.parse(fs.readFileSync(path.join(dir, name), 'utf8'));
   const logins = read('users.json').map(one => one.name);
   assert.deepEqual(logins.sort(), ['deploy', 'gus', 'kari', 'ola', 'siri']);
+  const titled = read('users.json').filter(one => one.profile.title !== '');
+  assert.deepEqual(
+    titled.map(one => one.name),
+    ['ola'], // siri is only mentioned
+  );
   const days = fs.readdirSync(`${dir}/Acme project`);
   const answer = days.flatMap(day => read(`Acme project/${day}`)).find(one => one.text === 'yes');
   assert.deepEqual(
