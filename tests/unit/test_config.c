@@ -20,7 +20,7 @@
 
 struct fixture {
     char dir[64];
-    char file[128], secret[128], data_dir[128];
+    char file[128], secret[128], hooks[128], data_dir[128];
     char line_dir[160], line_secret[160]; /* for the environment */
     char *environment[8];
     char *arguments[16];
@@ -45,6 +45,7 @@ static int set_up(void **state)
     assert_non_null(mkdtemp(fixture->dir));
     snprintf(fixture->file, sizeof fixture->file, "%s/tea.conf", fixture->dir);
     snprintf(fixture->secret, sizeof fixture->secret, "%s/secret", fixture->dir);
+    snprintf(fixture->hooks, sizeof fixture->hooks, "%s/own-hooks", fixture->dir);
     snprintf(fixture->data_dir, sizeof fixture->data_dir, "%s/data", fixture->dir);
     snprintf(fixture->line_dir, sizeof fixture->line_dir, "STATE_DIRECTORY=%s", fixture->data_dir);
     snprintf(fixture->line_secret, sizeof fixture->line_secret, "CREDENTIALS_DIRECTORY=%s",
@@ -69,6 +70,7 @@ static int tear_down(void **state)
     struct fixture *fixture = *state;
     unlink(fixture->file);
     unlink(fixture->secret);
+    unlink(fixture->hooks);
     rmdir(fixture->dir);
     buf_close(&fixture->errors);
     buf_close(&fixture->warnings);
@@ -104,6 +106,77 @@ static void assert_error(struct fixture *fixture, const char *text, const char *
     assert_int_equal(load(fixture, text), ERR_CONFIG);
     if (strstr(fixture->errors.at, words) == NULL)
         fail_msg("'%s' is not in:\n%s", words, fixture->errors.at);
+}
+
+/* ---- a second node on the machine ---- */
+
+static const char *production_file(const struct fixture *fixture)
+{
+    static char text[1024];
+    write_file(fixture->hooks, "ci http://127.0.0.1:1/ whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA *\n",
+               0600);
+    snprintf(text, sizeof text,
+             "[node]\ndata_dir = %s\nsecret_file = %s\nhooks_file = %s\n"
+             "[http]\npublic_url = https://chat.example.test\n"
+             "[cluster]\njoin = tea-2=127.0.0.2:7000\n[files]\ndir = /mnt/files\n"
+             "[push]\ncontact = mailto:ops@chat.example.test\n",
+             fixture->data_dir, fixture->secret, fixture->hooks);
+    return text;
+}
+
+/* Starts the node with --node-data-dir, and with LIVETEA_CONFIG in place of -c. */
+static void start_in(struct fixture *fixture, const char *data_dir)
+{
+    static char line[160];
+    snprintf(line, sizeof line, "LIVETEA_CONFIG=%s", fixture->file);
+    fixture->environment[0] = line;
+    fixture->environment[1] = NULL;
+    fixture->argc = 0;
+    give(fixture, "--node-data-dir");
+    give(fixture, data_dir);
+}
+
+static void assert_ignores_file(struct fixture *fixture, const char *text)
+{
+    assert_loads(fixture, text);
+    for (size_t i = 0; i < settings_count; i++)
+        assert_int_not_equal(fixture->config.origins[i].source, CONFIG_FILE);
+    assert_string_equal(fixture->config.node.secret_file, "trial/secret");
+    assert_non_null(strstr(fixture->warnings.at, "so this node ignores it."));
+}
+
+static void a_trial_takes_nothing_from_the_file_of_another_node(void **state)
+{
+    char text[256];
+    const char *own = "[http]\npublic_url = https://chat.example.test\nbehind_proxy = true\n";
+    start_in(*state, "trial");
+    assert_ignores_file(*state, production_file(*state));
+    snprintf(text, sizeof text, "# Written by `livetea setup`, checksum %016llx.\n%s",
+             (unsigned long long)hash_fnv1a(slice_from(own)), own);
+    assert_ignores_file(*state, text);
+}
+
+static void a_named_file_of_another_node_lets_a_trial_call_nobody(void **state)
+{
+    struct fixture *fixture = *state;
+    give(fixture, "--node-data-dir=trial");
+    assert_loads(fixture, production_file(fixture));
+    assert_int_equal(config_source_of(&fixture->config, "http.public_url"), CONFIG_DEFAULT);
+    assert_string_equal(fixture->config.node.hooks_file, "");
+    assert_string_equal(fixture->config.node.secret_file, fixture->secret);
+}
+
+static void a_node_keeps_a_file_that_is_for_its_directory_or_for_any(void **state)
+{
+    struct fixture *fixture = *state;
+    char same[160];
+    snprintf(same, sizeof same, "%s/", fixture->data_dir);
+    start_in(fixture, same);
+    assert_loads(fixture, "[http]\npublic_url = https://chat.example.test\n");
+    assert_string_equal(fixture->config.http.public_url, "https://chat.example.test");
+    assert_loads(fixture, production_file(fixture));
+    assert_string_equal(fixture->config.http.public_url, "https://chat.example.test");
+    assert_null(strstr(fixture->warnings.at, "ignores"));
 }
 
 /* ---- shared settings ---- */
@@ -1012,6 +1085,9 @@ int main(void)
         TEST(a_join_token_brings_no_command_and_no_folder),
         TEST(commands_keep_the_shared_reserve_despite_a_warning),
         TEST(shared_settings_rank_between_own_ones_and_copies),
+        TEST(a_trial_takes_nothing_from_the_file_of_another_node),
+        TEST(a_named_file_of_another_node_lets_a_trial_call_nobody),
+        TEST(a_node_keeps_a_file_that_is_for_its_directory_or_for_any),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
