@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "chat/messages/changes.h"
 #include "store/event_store_internal.h"
+#include "store/redact.h"
 #include "store/traces.h"
 
 /* Reads the event that a row of another table points to, so it must exist. */
@@ -500,6 +501,7 @@ struct feed_reading {
     const struct principal *principal;
     const struct account *account;
     struct feed *feed;
+    bool has_all_deletions; /* of rooms */
 };
 
 static bool on_feed_event(void *owner, const struct event *event, struct slice bytes)
@@ -507,14 +509,27 @@ static bool on_feed_event(void *owner, const struct event *event, struct slice b
     const struct feed_reading *reading = owner;
     struct feed *feed = reading->feed;
     feed->next = event->number + 1;
-    if (!reader_sees_room(reading->account, event->room)) return true;
+    bool is_exempt = reading->has_all_deletions && event->kind == EVENT_ROOM_DELETED;
+    if (!is_exempt && !reader_sees_room(reading->account, event->room)) return true;
     if (is_later_kind(event->kind) && reading->principal->kind != PRINCIPAL_OPERATOR) return true;
     return feed->on_event(feed->owner, event, bytes);
+}
+
+static int read_feed(struct event_reader *reader, const struct principal *principal,
+                     struct feed *feed, bool has_all_deletions)
+{
+    struct feed_reading reading = {principal, principal_reader(feed->accounts, principal), feed,
+                                   has_all_deletions};
+    return event_reader_from(reader, feed->next, feed->limit, on_feed_event, &reading);
 }
 
 int event_reader_feed(struct event_reader *reader, const struct principal *principal,
                       struct feed *feed)
 {
-    struct feed_reading reading = {principal, principal_reader(feed->accounts, principal), feed};
-    return event_reader_from(reader, feed->next, feed->limit, on_feed_event, &reading);
+    return read_feed(reader, principal, feed, false);
+}
+
+int redact_feed(struct event_reader *reader, const struct principal *principal, struct feed *feed)
+{
+    return read_feed(reader, principal, feed, true);
 }

@@ -112,11 +112,52 @@ static int redact_room_change(const struct redaction *redaction, struct event *e
     return redaction->guest == NULL || is_for_guests ? 0 : ERR_NOT_FOUND;
 }
 
+struct former_member { /* a search for the last change of one membership */
+    const struct account *account;
+    struct slice room;
+    uint64_t since; /* number of the first event that counts */
+    bool was_member;
+};
+
+static bool on_earlier_row(void *owner, uint64_t number, struct slice bytes)
+{
+    struct former_member *search = owner;
+    struct event event;
+    struct id_list subjects;
+    if (number < search->since) return false;
+    if (!slice_equal(event_peek_room(bytes), search->room)) return true;
+    if (event_decode(&event, bytes, NULL) != 0 || event.kind == EVENT_ROOM_DELETED) return false;
+    bool joins = event.kind == EVENT_ROOM_CREATED || event.kind == EVENT_MEMBERS_ADDED;
+    if (!joins && event.kind != EVENT_MEMBER_REMOVED) return true;
+    membership_subjects(&subjects, &event);
+    if (!id_list_has(&subjects, &search->account->id)) return event.kind != EVENT_ROOM_CREATED;
+    search->was_member = joins;
+    return false;
+}
+
+/* Only the history still knows a deleted room's members. Deletions are rare, so this reads back
+ * through it, at most to the room's creation. A bot's rooms end with its token. */
+static int check_former_member(struct event_reader *reader, const struct account *account,
+                               const struct event *deletion)
+{
+    if (account == NULL || !account->is_active) return ERR_NOT_FOUND;
+    struct former_member search = {.account = account, .room = deletion->room};
+    const struct credential *token = account_first(account, CREDENTIAL_TOKEN);
+    if (account_is_bot(account) && token != NULL) search.since = token->number;
+    int rv = event_reader_back(reader, deletion->number, on_earlier_row, &search);
+    return rv == 0 && !search.was_member ? ERR_NOT_FOUND : rv;
+}
+
 int redact_event(struct event_reader *reader, const struct accounts *accounts,
                  const struct principal *principal, struct event *event)
 {
     const struct account *account = principal_reader(accounts, principal);
     struct redaction redaction = {reader, accounts, account_is_guest(account) ? account : NULL};
+    if (event->kind == EVENT_ROOM_DELETED &&
+        (redaction.guest != NULL || !reader_sees_room(account, event->room))) {
+        hide_stranger(&redaction, event);
+        return check_former_member(reader, account, event);
+    }
     struct room_id room = room_id_of(event->room);
     const struct membership *membership = account_membership(account, &room);
     if (membership == NULL && redaction.guest != NULL) return ERR_NOT_FOUND;

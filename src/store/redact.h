@@ -14,6 +14,9 @@
  *   a pin, a removal           not who did it, unless the guest sees that person
  *   what is gone for good      nothing, not even its sender (chat/messages/deletions.h)
  *
+ * A deletion ends all memberships of its room. The former members still get that one event, so that
+ * they can delete their copies.
+ *
  * Everything that sends events to a program calls this: the feeds, outgoing webhooks and the
  * sockets of apps. They first decide by the stored event whether the program wants it. So an edit
  * does not make a bot hear the same mention twice.
@@ -21,7 +24,11 @@
 #pragma once
 #include "store/event_store.h"
 
-/* Changes an event from event_reader_feed. Its texts are valid until the read ends. Returns 0,
+/* Like event_reader_feed, but also passes the room_deleted of rooms that the principal may not
+ * read. So every event must pass redact_event. It is in event_reader.c. */
+int redact_feed(struct event_reader *reader, const struct principal *principal, struct feed *feed);
+
+/* Changes an event from either feed. Its texts are valid until the read ends. Returns 0,
  * ERR_NOT_FOUND if the principal does not get it, or an error of the store. ERR_BUSY means that the
  * store may still lack an edit from before the principal was added to the room. */
 int redact_event(struct event_reader *reader, const struct accounts *accounts,

@@ -1,5 +1,5 @@
 // Tests that an outgoing webhook which would deliver nothing is refused or stuck, and that a copy
-// of the chat calls none.
+// of the chat calls none. A deleted room's programs hear of the deletion.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { Chat } from '../../lib/app_chat.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
 import { Endpoint } from '../../lib/endpoint.mjs';
-import { must, operate, signIn } from '../../lib/team.mjs';
+import { ask, must, operate, signIn } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(90_000) };
@@ -78,6 +78,45 @@ test('a deleted room does not hold up the others', limit, async () => {
   await chat.say('roadmap', 'after the deletion');
   await arrives('after the deletion');
   await isWell();
+});
+
+test('the endpoint hears that its private room was deleted', limit, () => {
+  const deletions = endpoint.bodies.filter(one => one.type === 'room_deleted');
+  assert.deepEqual(
+    deletions.map(one => one.room),
+    [vault],
+  );
+});
+
+test('only the last members of a deleted room get that event in their feed', limit, async () => {
+  const add = async (name, more) =>
+    (await operate(chat.cluster, 'POST /api/bots', { name, read: true, ...more })).token;
+  const tokens = { kari: chat.kari, guest: await add('guest', { guest: true }) };
+  for (const name of ['member', 'removed', 'renewed', 'stranger']) tokens[name] = await add(name);
+  const members = ['member', 'removed', 'renewed', 'guest'];
+  const attic = await chat.addRoom('attic', { private: true, members });
+  await chat.addRoom('porch');
+  await chat.ask('PUT /api/rooms/porch/members/guest');
+  await chat.ask(`DELETE /api/rooms/${attic}/members/removed`);
+  const start = await chat.say(attic, 'kept in an archive');
+  for (const room of [attic, 'porch'])
+    await chat.ask(`POST /api/rooms/${room}/delete`, { confirm: true });
+  await operate(chat.cluster, 'DELETE /api/bots/renewed');
+  tokens.renewed = await add('renewed');
+  await chat.node.committedNumber();
+  const got = {};
+  for (const [name, token] of Object.entries(tokens)) {
+    const { text } = await ask(chat.node, `GET /api/events?kinds=all&after=${start - 1}`, token);
+    const events = text.split('\n').filter(Boolean).map(JSON.parse);
+    for (const event of events) assert.equal(event.type, 'room_deleted');
+    got[name] = events.map(event => event.room);
+  }
+  const both = [attic, 'porch'];
+  const open = ['porch'];
+  assert.deepEqual(got, {
+    ...{ kari: both, guest: both, member: both },
+    ...{ removed: open, renewed: open, stranger: open },
+  });
 });
 
 test('a restored copy calls no webhook until it has a public URL', limit, async t => {
