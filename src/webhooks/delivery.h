@@ -3,8 +3,7 @@
  * The leader sends, on one thread. Each endpoint has at most one request in flight, so a slow one
  * delays no other. Requests follow Standard Webhooks 1.0.0:
  *
- *     webhook-id: the event's number, '-', and the first 16 hex digits of its digest. For a
- *                 streamed message, that is the event which finished it
+ *     webhook-id: see webhook_id.h. A rescued event is skipped unless it keeps its id
  *     webhook-timestamp: seconds since 1970
  *     webhook-signature: v1,BASE64 of the HMAC-SHA-256 of "id.timestamp.body" with the key
  *

@@ -290,6 +290,8 @@ bool payload_begin_envelope(struct buf *out, const struct bot_feed *feed, const 
     const struct sender_id *bot = &feed->bot->id;
     struct subject subject = {.feed = feed, .bot = principal_reader(feed->accounts, feed->bot)};
     struct event answer;
+    /* The app may have acted on the original, which had another event_id and ts. */
+    if (event.is_rescued) return false;
     /* An app hears a streamed message once, when it is finished. */
     if (is_streamed(&event)) return false;
     if (bot_feed_admits(feed, &event) &&

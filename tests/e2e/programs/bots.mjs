@@ -1,8 +1,12 @@
 // The bot of docs/bots.md that reads a whole room. bot_failover.mjs has the other one.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import fs from 'node:fs';
+import http from 'node:http';
+import os from 'node:os';
 import path from 'node:path';
+import { json as bodyOf } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { Bot } from '../../lib/bot.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
@@ -86,3 +90,36 @@ test('the bot in bash answers each message once, whatever is killed', { timeout:
   await room.write('!echo from one of two');
   await room.answered(bots, 'from one of two');
 });
+
+for (const language of ['python', 'bash'])
+  test(`the ${language} bot skips an order that a rescue has sent again`, async t => {
+    const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'livetea-bots-'));
+    fs.writeFileSync(path.join(dir, 'token'), 'lvt_read_test');
+    const messages = [
+      { number: 2, id: 'a', room: 'lobby', sender: 'Kari', text: '!echo old', rescued: true },
+      { number: 3, id: 'b', room: 'lobby', sender: 'Kari', text: '!echo new' },
+    ];
+    const answers = [];
+    const server = http.createServer(async (request, response) => {
+      if (request.method === 'POST') {
+        answers.push((await bodyOf(request)).text);
+        response.writeHead(201).end('{}');
+      } else if (request.url.includes('after=1&')) {
+        const lines = language === 'python' ? messages : [{ messages }];
+        response.setHeader('Livetea-Position', '3');
+        response.end(lines.map(line => JSON.stringify(line)).join('\n'));
+      }
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const urls = `http://127.0.0.1:${server.address().port}`;
+    const bot = new Bot({ dir }, language, { twin: { dir }, urls });
+    bot.last = 1;
+    bot.start();
+    t.after(async () => {
+      await bot.kill();
+      server.close();
+      fs.rmSync(dir, { recursive: true });
+    });
+    await until('the bot has read both', () => bot.last === 3);
+    assert.deepEqual(answers, ['new']);
+  });

@@ -139,8 +139,10 @@ test('the status shows how far each one is, and why', limit, async () => {
   await until('good has everything', async () => (await hook(leader, 'good')).behind === 0);
 });
 
-test('the id includes the digest, because numbers repeat after a restore', limit, () => {
-  assert.deepEqual(receivers.good.ids, receivers.good.got.map(({ number, digest }) => `${number}-${digest.slice(0, 16)}`));
+test('each event has an id of its own, without its number', limit, () => {
+  const { ids, got } = receivers.good;
+  for (const id of ids) assert.match(id, /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
+  assert.equal(new Set(ids).size, new Set(got.map(({ number }) => number)).size);
 });
 
 test('an endpoint with a retired word in its line works, and the status warns of it', limit, async () => {
