@@ -7,6 +7,7 @@
 #include "chat/accounts/account_rules.h"
 #include "chat/accounts/all_accounts.h"
 #include "chat/rooms/all_rooms.h"
+#include "declared.h"
 #include "projections/audit.h"
 #include "projections/replay.h"
 #include "store/read_all.h"
@@ -505,6 +506,85 @@ static void a_kept_store_with_every_kind_has_the_same_accounts(void **state)
         assert_true(is_covered[kind] || is_conversation_kind(kind) || event_kinds[kind].format > 3);
 }
 
+/* ---- the makers of bots ---- */
+
+enum { FIRST_BOT = LISA + 1, BOTS = 8 };
+
+static uint32_t lost_readers(const struct chat *chat)
+{
+    uint32_t lost = 0;
+    for (unsigned i = 0; i < BOTS; i++)
+        lost |= (uint32_t)account_has_lost_reading(account_of_person(chat, FIRST_BOT + i)) << i;
+    return lost;
+}
+
+static void has_same_readers(struct fixture *fixture, const struct chat *other)
+{
+    assert_int_equal(lost_readers(other), lost_readers(&fixture->chat));
+}
+
+static void add_reading_bot(struct fixture *fixture, unsigned maker, unsigned place)
+{
+    must_act(fixture, maker, EVENT_ACCOUNT_CREATED, FIRST_BOT + place, body_of("bot 1 b%u", place));
+    must_act(fixture, maker, EVENT_TOKEN_SET, FIRST_BOT + place,
+             body_of("%s read", token_body(fixture)));
+}
+
+/* Release 0.7.0 must compute the same account from events of its format. */
+static void only_a_promotion_of_format_8_is_recorded(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    team_format = FORMAT_RETURNS;
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
+    add_reading_bot(fixture, OLA, 0);
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "member");
+    assert_int_equal(lost_readers(&fixture->chat), 1);
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
+    assert_int_equal(ola(fixture)->return_number, 0);
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "member");
+    team_format = FORMAT_DEMOTED_MAKERS;
+    must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
+    assert_int_equal(lost_readers(&fixture->chat), 1);
+    check_all_copies(fixture);
+}
+
+static void a_token_reads_until_its_maker_is_no_administrator(void **state)
+{
+    static const struct {
+        enum event_kind kind;
+        const char *body;
+    } changes[] = {{EVENT_ROLE_SET, "admin"},       {EVENT_ROLE_SET, "admin"},
+                   {EVENT_ROLE_SET, "member"},      {EVENT_GUEST_ROLE_SET, "guest"},
+                   {EVENT_ACCOUNT_DEACTIVATED, ""}, {EVENT_ACCOUNT_ACTIVATED, ""}};
+    for (uint64_t seed = 1; seed <= 10; seed++) {
+        store_teardown(state);
+        assert_int_equal(store_setup(state), 0);
+        struct fixture *fixture = *state;
+        uint64_t random = seed;
+        uint32_t made = 0, lost = 0; /* sets of OLA's bots */
+        unsigned bots = 0;
+        begin_team(fixture);
+        team_format = FORMAT_DEMOTED_MAKERS;
+        for (unsigned step = 0; step < 40; step++) {
+            uint64_t choice = declared_draw(&random, sizeof changes / sizeof *changes);
+            if (changes[choice].kind == EVENT_ACCOUNT_ACTIVATED && ola(fixture)->is_active)
+                continue;
+            must_act(fixture, KARI, changes[choice].kind, OLA, changes[choice].body);
+            bool is_admin = ola(fixture)->is_active && ola(fixture)->role == ROLE_ADMIN;
+            if (!is_admin) lost = made;
+            if (bots < BOTS && (is_admin || step % 16 == 0)) {
+                made |= (uint32_t)is_admin << bots;
+                add_reading_bot(fixture, is_admin ? OLA : KARI, bots++);
+            }
+            assert_int_equal(lost_readers(&fixture->chat), lost);
+        }
+        store_the_rest(fixture);
+        check_through_restarts(fixture, has_same_readers);
+        check_all_copies(fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -521,6 +601,8 @@ int main(void)
         cmocka_unit_test(the_stored_form_has_every_member),
         STORE_TEST(the_audit_log_has_what_administrators_did),
         STORE_TEST(the_audit_log_goes_on_after_a_full_page),
+        STORE_TEST(only_a_promotion_of_format_8_is_recorded),
+        STORE_TEST(a_token_reads_until_its_maker_is_no_administrator),
         STORE_TEST(a_kept_store_with_every_kind_has_the_same_accounts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -75,10 +75,13 @@ bool account_has_token(const struct account *account)
            account_first(account, CREDENTIAL_NAMED_TOKEN) != NULL;
 }
 
-/* Does this kind activate the person, or end their being a guest? */
-static bool returns_by(const struct account *account, enum event_kind kind)
+/* Does the event activate the person, end their being a guest, or make them an administrator?
+ * `role` is that of its body. */
+static bool returns_by(const struct account *account, const struct event *event, enum role role)
 {
-    return kind == EVENT_ACCOUNT_ACTIVATED || (kind == EVENT_ROLE_SET && account_is_guest(account));
+    if (event->kind != EVENT_ROLE_SET) return event->kind == EVENT_ACCOUNT_ACTIVATED;
+    bool promotes = role == ROLE_ADMIN && account->role != ROLE_ADMIN;
+    return account_is_guest(account) || (promotes && event->version >= FORMAT_DEMOTED_MAKERS);
 }
 
 bool account_has_lost_reading(const struct account *bot)
@@ -437,7 +440,7 @@ static void set_proof(struct account *account, const struct event *event,
 static void change(struct account *account, const struct event *event,
                    const struct account_body *body, struct account_erasures *erasures)
 {
-    if (event->version >= FORMAT_RETURNS && returns_by(account, event->kind))
+    if (event->version >= FORMAT_RETURNS && returns_by(account, event, body->role))
         account->return_number = event->number;
     switch ((int)general_kind(event->kind)) {
     case EVENT_ACCOUNTS_ENABLED:

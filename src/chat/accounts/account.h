@@ -194,7 +194,7 @@ struct account {
     int64_t signed_in_ms;    /* when the last session began; 0 = never */
     uint64_t invitation;     /* number of the invitation that created it, or 0 */
     uint64_t refusal_number; /* of a provider_refused since the last sign-in, or 0 */
-    uint64_t return_number;  /* of the last activation, or end of being a guest; or 0 */
+    uint64_t return_number;  /* of the last activation or promotion (returns_by), or 0 */
 
     /* The numbers of the events that set the following texts; 0 = none. */
     uint64_t login_number, name_number, proof_number;

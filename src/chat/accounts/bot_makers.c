@@ -14,7 +14,22 @@ static bool has_lost_maker(const struct accounts *accounts, const struct credent
     const struct account *maker = accounts_find(accounts, &token->maker);
     if (sender_id_equal(&token->maker, &unknown)) return true; /* its event is damaged */
     return account_is_person(maker) &&
-           (!maker->is_active || account_is_guest(maker) || maker->return_number > token->number);
+           (!maker->is_active || maker->role != ROLE_ADMIN || maker->return_number > token->number);
+}
+
+bool bot_makers_would_revive(const struct accounts *accounts, const struct account *maker,
+                             uint32_t format)
+{
+    const struct account *bot;
+    if (format >= FORMAT_DEMOTED_MAKERS || !maker->is_active || maker->role != ROLE_MEMBER)
+        return false;
+    for (size_t place = 0; (bot = accounts_next(accounts, NULL, NULL, &place)) != NULL;) {
+        const struct credential *token = reading_token(bot);
+        if (token != NULL && sender_id_equal(&token->maker, &maker->id) &&
+            maker->return_number < token->number)
+            return true;
+    }
+    return false;
 }
 
 void bot_makers_mark_all(struct accounts **accounts)

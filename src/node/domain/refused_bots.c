@@ -40,7 +40,7 @@ static const char cause_group[] =
        "mention of a room, and write that room's name in the bot's tool.");
 static const char cause_maker[] =
     N_("These bots can no longer read: %s. The person who made their tokens was deactivated or "
-       "became a guest. Remove each bot, and add it again.");
+       "stopped being an administrator. Remove each bot, and add it again.");
 
 static void add_cause(struct buf *out, const char *cause, struct slice bot, struct slice room,
                       uint8_t language)

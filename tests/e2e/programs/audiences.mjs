@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AppSocket } from '../../lib/app_socket.mjs';
 import { Cluster, run } from '../../lib/cluster.mjs';
-import { OLDEST_FORMAT } from '../../lib/formats.mjs';
+import { NEWEST_FORMAT, OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { formatOf, noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, ask, enable, must, operate, signIn } from '../../lib/team.mjs';
@@ -17,7 +17,7 @@ const text = 'The vault is open';
 for (const isUpgrade of [false, true]) {
   const title = isUpgrade ? 'before an upgrade is finished' : 'in a new chat';
   describe(title, { skip: isUpgrade && !old && noOldRelease }, () => {
-    let cluster, node, kari, ola, gus, early, hasty, hr, audit;
+    let cluster, node, kari, ola, gus, early, demoted, hasty, hr, audit;
 
     const as = (what, body) => must(node, what, kari, body);
     const addBot = async (name, more, maker = kari) =>
@@ -45,6 +45,9 @@ for (const isUpgrade of [false, true]) {
       const eva = await addPerson(cluster, 'eva', { role: 'admin' });
       early = await addBot('early', { read: true }, eva);
       await operate(cluster, 'POST /api/accounts/eva/deactivate');
+      const tor = await addPerson(cluster, 'tor', { role: 'admin' });
+      demoted = await addBot('demoted', { read: true }, tor);
+      await as('POST /api/accounts/tor/role', { role: 'member' });
       hasty = await addBot('hasty');
       hr = (await as('POST /api/rooms', { name: 'hr', private: true })).room;
       audit = (await as('POST /api/rooms', { name: 'audit', private: true })).room;
@@ -141,6 +144,11 @@ for (const isUpgrade of [false, true]) {
         ['POST /api/accounts/ida/role', { role: 'guest' }],
         ['POST /api/accounts/ida/role', { role: 'member' }],
       ],
+      [
+        'bob',
+        ['POST /api/accounts/bob/role', { role: 'member' }],
+        ['POST /api/accounts/bob/role', { role: 'admin' }],
+      ],
     ]) {
       test(`a token stops reading for good after ${leave[0]}`, limit, async () => {
         const name = `of-${login}`;
@@ -175,7 +183,8 @@ for (const isUpgrade of [false, true]) {
         await until('the app is disconnected', () => app.code !== undefined);
 
         const back = await ask(node, comeBack[0], kari, comeBack[1]);
-        assert.deepEqual(refusal(back), [200, undefined]);
+        const wouldRevive = isUpgrade && comeBack[1]?.role === 'admin';
+        assert.deepEqual(refusal(back), wouldRevive ? [409, 'not_yet'] : [200, undefined]);
         await assertWritesOnly();
         await restart(undefined);
         await assertWritesOnly();
@@ -213,10 +222,18 @@ for (const isUpgrade of [false, true]) {
     });
 
     test('a token whose maker left before the last start never reads', limit, async () => {
-      assert.deepEqual(refusal(await read(early)), [403, 'write_only']);
+      async function assertBothWriteOnly() {
+        for (const token of [early, demoted])
+          assert.deepEqual(refusal(await read(token)), [403, 'write_only']);
+      }
+
+      await assertBothWriteOnly();
       await as('POST /api/accounts/eva/activate');
+      if (isUpgrade) await outputOf(cluster.cli(['finish-upgrade']));
+      await becomes(async () => (await node.status()).cluster.format, NEWEST_FORMAT);
+      await as('POST /api/accounts/tor/role', { role: 'admin' });
       await restart(undefined);
-      assert.deepEqual(refusal(await read(early)), [403, 'write_only']);
+      await assertBothWriteOnly();
       assert.equal(await node.stop(), 0, node.logTail());
       await outputOf(run(['verify', '--data-dir', node.dataDir]));
     });
