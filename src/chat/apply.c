@@ -12,6 +12,7 @@
 #include "chat/messages/slack_ts.h"
 #include "chat/rooms/bot_rooms.h"
 #include "chat/rooms/guest_isolation.h"
+#include "chat/schedules/schedules.h"
 
 /* The number of messages directly before this one under the same heading. */
 static uint32_t run_of(const struct chat_room *room, const struct event *event)
@@ -61,7 +62,8 @@ static void take_up(struct chat *chat, const struct event *event)
     if (!is_roomless_kind(event->kind)) update_room(chat, event);
     if (is_deletion_kind(event->kind)) deletions_apply(&chat->deletions, event);
     invalidations_apply(&chat->invalidations, event);
-    if (changes_accounts(event->kind) && accounts_apply(&chat->accounts, event).needs_wipe)
+    if ((changes_accounts(event->kind) || is_pausing_purge(event)) &&
+        accounts_apply(&chat->accounts, event).needs_wipe)
         chat->last_erasure = event->number;
     if (changes_accounts(event->kind)) guest_isolation_follow(chat, event);
     bot_makers_follow(&chat->accounts, event);

@@ -100,9 +100,11 @@ static enum chat_rejection judge_schedule(const struct chat *chat, const struct 
     }
     if (known == NULL) return CHAT_NO_SCHEDULE;
     if (command->kind == EVENT_SCHEDULE_ENDED) return CHAT_ACCEPTED;
-    bool is_same = known->number == body->schedule.number &&
-                   known->due_ms == body->schedule.due_ms &&
-                   (known->failure == 0 || body->result == SCHEDULE_TOLD);
+    /* A pause can come between a message and its record. */
+    bool is_open = known->failure == 0 || body->result == SCHEDULE_TOLD ||
+                   (known->failure == CHAT_RESTORED && body->result != SCHEDULE_FAILED);
+    bool is_same =
+        known->number == body->schedule.number && known->due_ms == body->schedule.due_ms && is_open;
     return is_same ? CHAT_ACCEPTED : CHAT_TOO_LATE;
 }
 
@@ -138,15 +140,21 @@ bool chat_is_decidable(const struct chat *chat, const struct command *command)
     return command->unseen_up_to >= chat->window.first - 1;
 }
 
+static bool is_in_force(const struct chat *chat, const struct credential_id *id)
+{
+    const struct account *account = accounts_find(chat->accounts, &id->account);
+    return account_credential(account, id->number) != NULL ||
+           account_runs_schedule(account, id->number);
+}
+
 /* Not in chat_apply: a node that has backfilled may lack an erased person's named tokens. Still, no
  * revocation gets between this check and the command's place in the log. The leader has applied all
- * earlier entries, and a command that ends a credential also ends its batch. */
+ * earlier entries, and a command that ends a credential or pauses a schedule also ends its
+ * batch. */
 static enum chat_rejection judge_credential(const struct chat *chat, const struct command *command)
 {
     const struct credential_id *id = &command->credential;
-    if (id->number == 0 ||
-        account_credential(accounts_find(chat->accounts, &id->account), id->number) != NULL)
-        return CHAT_ACCEPTED;
+    if (id->number == 0 || is_in_force(chat, id)) return CHAT_ACCEPTED;
     /* The rejection is final, so it needs a leader that has the credential's event and knows that
      * no earlier copy of the command was stored. */
     return id->number <= chat->number && chat_is_decidable(chat, command) ? CHAT_SIGNED_OUT

@@ -175,7 +175,7 @@
       N_("Too late: that message is being sent, or has just changed."))                            \
     X(CHAT_LATE, 409, "late", N_("It would have been more than an hour late."))                    \
     X(CHAT_RESTORED, 409, "restored",                                                              \
-      N_("It is paused, because the chat was restored. Confirm it if you still want it."))         \
+      N_("It is paused for safety. Confirm it only if you wrote it and still want it."))           \
     X(CHAT_NO_ZONE, 422, "invalid_time_zone",                                                      \
       N_("This server knows no such time zone. Use a name like Europe/Oslo."))
 

@@ -5,6 +5,7 @@
 #include "base/zones.h"
 #include "chat/schedules/send_job.h"
 #include "config/config.h"
+#include "declared.h"
 #include "store_copies.h"
 
 #define WEEKDAYS "&repeat=mon%0Atue%0Awed%0Athu%0Afri"
@@ -13,7 +14,8 @@
 static struct zones *zones;
 static struct config config;
 static bool is_date_unconfirmed, is_restored, has_lapsed_role, is_account_missing;
-static uint64_t id; /* of the last schedule that an action was about */
+static unsigned notes; /* that the jobs have written to OLA */
+static uint64_t id;    /* of the last schedule that an action was about */
 
 static int64_t time_of(const char *text)
 {
@@ -29,6 +31,7 @@ static struct fixture *begin(void **state, const char *now)
     team_ms = time_of(now);
     is_date_unconfirmed = is_restored = has_lapsed_role = is_account_missing = false;
     config.chat.restrictions.mention_all = 0;
+    notes = 0;
     return *state;
 }
 
@@ -99,25 +102,42 @@ static const char *use_on_last(struct fixture *fixture, const struct action *act
     return use(fixture, action, body_of("id=%llu&key=%s", (unsigned long long)id, key));
 }
 
+static bool begin_job(const struct fixture *fixture, struct send_job *job)
+{
+    struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones,
+                                 is_date_unconfirmed, team_format};
+    return send_job_begin(job, &view, account_of_person(&fixture->chat, OLA));
+}
+
+/* Returns true if the step has sent the scheduled message. */
+static bool take_step(struct fixture *fixture, struct send_job *job)
+{
+    LOCAL_BUF(text, CHAT_TEXT_MAX);
+    enum send_job_step step = job->step;
+    if (step == SEND_JOB_MESSAGE) buf_add(&text, slice_of("hello"));
+    enum chat_rejection rejection = send_as_leader(
+        fixture, send_job_command(job, account_of_person(&fixture->chat, OLA), &text));
+    notes += step == SEND_JOB_NOTE && rejection == CHAT_ACCEPTED;
+    send_job_advance(job, rejection, fixture->count);
+    return step == SEND_JOB_MESSAGE && rejection == CHAT_ACCEPTED;
+}
+
+static unsigned finish_job(struct fixture *fixture, struct send_job *job)
+{
+    unsigned count = 0;
+    while (job->step != SEND_JOB_DONE)
+        count += take_step(fixture, job);
+    return count;
+}
+
 /* Runs all jobs of OLA. Returns the number of messages that they send to "tea". */
 static unsigned run_send_jobs(struct fixture *fixture)
 {
     struct send_job job;
     unsigned count = 0;
-    for (;;) {
-        struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones,
-                                     is_date_unconfirmed};
-        if (!send_job_begin(&job, &view, account_of_person(&fixture->chat, OLA))) return count;
-        while (job.step != SEND_JOB_DONE) {
-            LOCAL_BUF(text, CHAT_TEXT_MAX);
-            bool is_message = job.step == SEND_JOB_MESSAGE;
-            if (is_message) buf_add(&text, slice_of("hello"));
-            enum chat_rejection rejection = send_as_leader(
-                fixture, send_job_command(&job, account_of_person(&fixture->chat, OLA), &text));
-            count += is_message && rejection == CHAT_ACCEPTED;
-            send_job_advance(&job, rejection, fixture->count);
-        }
-    }
+    while (begin_job(fixture, &job))
+        count += finish_job(fixture, &job);
+    return count;
 }
 
 static void a_weekday_message_keeps_its_local_time(void **state)
@@ -151,8 +171,7 @@ static void a_cancellation_and_its_message_exclude_each_other(void **state)
     buf_add(&text, slice_of("hello"));
     use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
     const struct account *ola = account_of_person(&fixture->chat, OLA);
-    struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
-    assert_true(send_job_begin(&job, &view, ola));
+    assert_true(begin_job(fixture, &job));
     struct command message = send_job_command(&job, ola, &text);
     assert_string_equal(use_on_last(fixture, &action_schedule_cancel, ""), "");
     assert_int_equal(send_as_leader(fixture, message), CHAT_ID_USED);
@@ -229,8 +248,7 @@ static void a_paused_schedule_can_be_changed_although_its_time_was_sent(void **s
         is_restored = false;
         use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
         const struct account *ola = account_of_person(&fixture->chat, OLA);
-        struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones, false};
-        assert_true(send_job_begin(&job, &view, ola));
+        assert_true(begin_job(fixture, &job));
         assert_int_equal(send_as_leader(fixture, send_job_command(&job, ola, &text)),
                          CHAT_ACCEPTED);
         is_restored = true;
@@ -315,6 +333,232 @@ static void somebody_whose_account_is_missing_has_no_schedule(void **state)
     assert_non_null(listed(fixture));
 }
 
+/* ---- pauses ---- */
+
+enum deed {
+    RESET_LINK,
+    END_OF_TOKENS,
+    DEACTIVATION,
+    PURGE,
+    CAUSES, /* those above pause OLA's schedules, and those below do not */
+    NEW_PASSWORD = CAUSES,
+    NEW_TOKEN,
+    SIGN_OUT,
+    PURGE_OF_ANOTHER,
+    DEEDS
+};
+
+static const char *next_password(const struct fixture *fixture)
+{
+    const struct account *ola = account_of_person(&fixture->chat, OLA);
+    const struct credential *link = account_first(ola, CREDENTIAL_RESET_LINK);
+    return body_of("%llu hash", (unsigned long long)(link ? link->number : ola->proof_number));
+}
+
+static void purge(struct fixture *fixture, unsigned person)
+{
+    uint64_t number = must_act(fixture, KARI, EVENT_PURGE_BEGAN, KARI, people_body(1u << person));
+    must_act(fixture, OPERATOR, EVENT_PURGE_ENDED, KARI,
+             body_of("%llu", (unsigned long long)number));
+}
+
+/* Afterwards OLA can sign in. */
+static void do_deed(struct fixture *fixture, enum deed deed)
+{
+    if (deed == RESET_LINK)
+        must_act(fixture, KARI, EVENT_RESET_LINK_MADE, OLA,
+                 reset_body(fixture, team_ms + DAY_IN_MS));
+    if (deed == RESET_LINK || deed == NEW_PASSWORD)
+        must_act(fixture, OLA, EVENT_PASSWORD_SET, OLA, next_password(fixture));
+    if (deed == END_OF_TOKENS) must_act(fixture, OLA, EVENT_TOKENS_ENDED, OLA, "");
+    if (deed == DEACTIVATION) {
+        must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
+        must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
+    }
+    if (deed == PURGE || deed == PURGE_OF_ANOTHER) purge(fixture, deed == PURGE ? OLA : KARI);
+    if (deed == NEW_TOKEN) must_act(fixture, OLA, EVENT_TOKEN_SET, OLA, token_body(fixture));
+    if (deed == SIGN_OUT) {
+        unsigned long long session = sign_in(fixture, OLA, "Safari");
+        must_act(fixture, OLA, EVENT_CREDENTIAL_ENDED, OLA, body_of("%llu", session));
+    }
+}
+
+static bool is_paused(const struct fixture *fixture)
+{
+    struct directory directory = directory_now(fixture);
+    return schedule_failure(listed(fixture), directory.cluster) == CHAT_RESTORED;
+}
+
+/* Schedules a single message and a repeat for 9:00. The repeat is the last schedule. */
+static struct fixture *begin_with_two(void **state, uint32_t format)
+{
+    store_teardown(state);
+    assert_int_equal(store_setup(state), 0);
+    struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
+    team_format = format;
+    use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
+    use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
+    team_ms = time_of("2027-03-01T09:00:00Z");
+    return fixture;
+}
+
+static void the_end_of_all_tokens_and_a_purge_pause_from_format_8_on(void **state)
+{
+    for (uint32_t format = FORMAT_SCHEDULES; format <= FORMAT_PAUSED_SCHEDULES; format++) {
+        for (enum deed deed = 0; deed < DEEDS; deed++) {
+            struct fixture *fixture = begin_with_two(state, format);
+            bool pauses = format == FORMAT_PAUSED_SCHEDULES && deed < CAUSES;
+            do_deed(fixture, deed);
+            assert_int_equal(run_send_jobs(fixture), pauses ? 0 : 2);
+            assert_int_equal(is_paused(fixture), pauses);
+            assert_int_equal(notes, pauses);
+            if (deed < CAUSES) check_all_copies(fixture);
+        }
+    }
+}
+
+static void the_providers_refusal_outlasts_the_next_sign_in(void **state)
+{
+    struct fixture *fixture = begin_with_two(state, FORMAT_PAUSED_SCHEDULES);
+    uint64_t proof = must_act(fixture, OLA, EVENT_IDENTITY_LINKED, OLA, next_password(fixture));
+    assert_false(is_paused(fixture));
+    must_act(fixture, OLA, EVENT_PROVIDER_REFUSED, OLA, "");
+    must_act(fixture, OLA, EVENT_SESSION_BEGAN, OLA,
+             session_body(fixture, "provider", proof, "Safari"));
+    assert_int_equal(run_send_jobs(fixture), 0);
+    assert_true(is_paused(fixture));
+}
+
+static void a_return_after_the_upgrade_pauses(void **state)
+{
+    struct fixture *fixture = begin_with_two(state, FORMAT_SCHEDULES);
+    must_act(fixture, KARI, EVENT_ACCOUNT_DEACTIVATED, OLA, "");
+    team_format = FORMAT_PAUSED_SCHEDULES;
+    must_act(fixture, KARI, EVENT_ACCOUNT_ACTIVATED, OLA, "");
+    assert_int_equal(run_send_jobs(fixture), 0);
+    assert_true(is_paused(fixture));
+}
+
+/* A mailed reset ends the tokens twice. */
+static void each_pause_has_one_note(void **state)
+{
+    struct fixture *fixture = begin_with_two(state, FORMAT_PAUSED_SCHEDULES);
+    struct send_job job;
+    do_deed(fixture, END_OF_TOKENS);
+    assert_true(begin_job(fixture, &job));
+    finish_job(fixture, &job);
+    do_deed(fixture, END_OF_TOKENS);
+    run_send_jobs(fixture);
+    assert_int_equal(notes, 1);
+    assert_string_equal(use_on_last(fixture, &action_schedule_resume, ""), "");
+    do_deed(fixture, PURGE);
+    run_send_jobs(fixture);
+    assert_int_equal(notes, 2);
+}
+
+/* The owner may even have dealt with the paused schedule before its message arrives. */
+static void a_pause_stops_a_message_that_is_under_way(void **state)
+{
+    const struct action *const actions[] = {NULL, &action_schedule_cancel, &action_schedule_now};
+    for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
+        struct fixture *fixture = begin_with_two(state, FORMAT_PAUSED_SCHEDULES);
+        struct send_job job;
+        assert_true(begin_job(fixture, &job));
+        id = job.schedule.id;
+        do_deed(fixture, RESET_LINK);
+        if (actions[i] != NULL) assert_string_equal(use_on_last(fixture, actions[i], ""), "");
+        assert_int_equal(finish_job(fixture, &job), 0);
+        if (actions[i] == NULL) assert_true(is_paused(fixture));
+        assert_int_equal(run_send_jobs(fixture), actions[i] == &action_schedule_now);
+    }
+}
+
+static void a_message_that_was_sent_just_before_a_pause_leaves_the_list(void **state)
+{
+    struct fixture *fixture = begin_with_two(state, FORMAT_PAUSED_SCHEDULES);
+    struct send_job job;
+    assert_true(begin_job(fixture, &job) && take_step(fixture, &job));
+    do_deed(fixture, RESET_LINK);
+    finish_job(fixture, &job);
+    assert_true(is_paused(fixture));
+    id = job.schedule.id;
+    assert_null(listed(fixture));
+}
+
+/* A rescue repeats a lost tokens_ended or provider_refused as single revocations, and a lost mailed
+ * reset as those and the password. */
+static void a_rescued_revocation_or_password_pauses(void **state)
+{
+    enum { SESSION, TOKEN, INVITATION, PASSWORD, LOCK, CASES };
+    for (unsigned i = 0; i < 2 * CASES; i++) {
+        unsigned which = i % CASES;
+        struct fixture *fixture =
+            begin_with_two(state, i < CASES ? FORMAT_SCHEDULES : FORMAT_PAUSED_SCHEDULES);
+        must_act(fixture, KARI, EVENT_ROLE_SET, OLA, "admin");
+        unsigned long long first = sign_in(fixture, OLA, "Safari");
+        do_deed(fixture, NEW_TOKEN);
+        must_act(fixture, OLA, EVENT_INVITATION_MADE, OLA,
+                 invitation_body(fixture, team_ms + DAY_IN_MS, 1, "member"));
+        struct command command = {
+            .kind = EVENT_CREDENTIAL_ENDED, .account = id_of_person(OLA), .is_rescued = true};
+        if (which >= PASSWORD)
+            command.kind = which == LOCK ? EVENT_RESET_LINK_MADE : EVENT_PASSWORD_SET;
+        command.text = slice_from(which == LOCK       ? reset_body(fixture, 0)
+                                  : which == PASSWORD ? next_password(fixture)
+                                                      : body_of("%llu", first + which));
+        assert_int_equal(send_as_leader(fixture, command), CHAT_ACCEPTED);
+        assert_int_equal(is_paused(fixture), i >= CASES && which != INVITATION);
+        if (which == TOKEN) check_all_copies(fixture);
+    }
+}
+
+/* Two nodes run jobs step by step, between the deeds and the owner's changes. */
+static void nothing_from_before_a_pause_is_sent_after_it(void **state)
+{
+    enum { SEEDS = 12, STEPS = 150 };
+    unsigned sent = 0, stopped = 0;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct fixture *fixture = begin_with_two(state, FORMAT_PAUSED_SCHEDULES);
+        struct send_job jobs[2] = {{.step = SEND_JOB_DONE}, {.step = SEND_JOB_DONE}};
+        uint64_t random = seed, last_pause = 0;
+        unsigned pauses = 0;
+        for (unsigned step = 0; step < STEPS; step++) {
+            const struct account *ola = account_of_person(&fixture->chat, OLA);
+            uint64_t choice = declared_draw(&random, 12);
+            struct send_job *job = &jobs[choice % 2];
+            if (choice < 2) {
+                enum deed deed = (enum deed)declared_draw(&random, DEEDS);
+                do_deed(fixture, deed);
+                if (deed < CAUSES) last_pause = fixture->count;
+                pauses += deed < CAUSES;
+            } else if (choice == 2) {
+                use(fixture, &action_schedule, IN_TEA "&due=2027-03-01T09:00:00Z");
+            } else if (choice == 3 && ola->schedules_count > 0) {
+                id = ola->schedules[declared_draw(&random, ola->schedules_count)].id;
+                if (is_paused(fixture)) use_on_last(fixture, &action_schedule_now, "");
+            } else if (job->step == SEND_JOB_DONE) {
+                (void)begin_job(fixture, job);
+            } else {
+                bool is_old = job->schedule.number <= last_pause;
+                stopped += is_old && job->step == SEND_JOB_MESSAGE;
+                bool is_sent = take_step(fixture, job);
+                if (is_sent && is_old) fail_msg("seed %u: sent after a pause", (unsigned)seed);
+                sent += is_sent;
+            }
+        }
+        run_send_jobs(fixture);
+        const struct account *ola = account_of_person(&fixture->chat, OLA);
+        for (size_t i = 0; i < ola->schedules_count; i++) {
+            id = ola->schedules[i].id;
+            assert_int_equal(is_paused(fixture), ola->schedules[i].number <= last_pause);
+            assert_int_equal(ola->schedules[i].is_told, is_paused(fixture));
+        }
+        assert_true(notes <= pauses);
+        check_all_copies(fixture);
+    }
+    assert_true(sent > 0 && stopped > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -330,6 +574,14 @@ int main(void)
         STORE_TEST(nothing_is_sent_for_somebody_whom_the_provider_has_refused),
         STORE_TEST(a_deactivated_persons_repeat_stops_even_if_it_is_late),
         STORE_TEST(somebody_whose_account_is_missing_has_no_schedule),
+        STORE_TEST(the_end_of_all_tokens_and_a_purge_pause_from_format_8_on),
+        STORE_TEST(the_providers_refusal_outlasts_the_next_sign_in),
+        STORE_TEST(a_return_after_the_upgrade_pauses),
+        STORE_TEST(each_pause_has_one_note),
+        STORE_TEST(a_pause_stops_a_message_that_is_under_way),
+        STORE_TEST(a_message_that_was_sent_just_before_a_pause_leaves_the_list),
+        STORE_TEST(a_rescued_revocation_or_password_pauses),
+        STORE_TEST(nothing_from_before_a_pause_is_sent_after_it),
         STORE_TEST(a_repeat_returns_from_a_wrong_date)};
     if (zones_load(&zones, NULL, NULL) != 0) return 1;
     int failures = cmocka_run_group_tests(tests, NULL, NULL);

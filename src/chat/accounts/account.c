@@ -502,6 +502,22 @@ static void change(struct account *account, const struct event *event,
     if (is_credential_kind(event->kind)) add_credential(account, event, body->credential);
 }
 
+/* May the event be the answer to a stolen account? `account` is the one before it. */
+static bool pauses_schedules(const struct account *account, const struct event *event,
+                             const struct account_body *body)
+{
+    if (event->version < FORMAT_PAUSED_SCHEDULES) return false;
+    if ((ended_by[event->kind] & ALL_TOKENS) == ALL_TOKENS) return true;
+    /* A deactivation of an older format has paused nothing. */
+    if (event->kind == EVENT_ACCOUNT_ACTIVATED) return !account->is_active;
+    if (!event->is_rescued) return false;
+    /* A rescue repeats the end of all tokens only as single revocations, and a mailed reset as
+     * those and its password. */
+    if (event->kind != EVENT_CREDENTIAL_ENDED) return event->kind == EVENT_PASSWORD_SET;
+    const struct credential *ended = account_credential(account, body->number);
+    return ended != NULL && !is_link_kind(ended->kind);
+}
+
 /* All that is dated after a time_set_back gets the earliest time at which it can have happened, so
  * nothing lasts longer than it would have under the right date. */
 static void set_times_back(struct account *account, const struct event *event)
@@ -550,6 +566,10 @@ bool account_body_brings_guest(const struct account_body *body, enum event_kind 
 
 void account_subjects(struct id_list *ids, const struct event *event)
 {
+    if (event->kind == EVENT_PURGE_BEGAN) {
+        ids->count = slice_to_bytes(event->body, ids->ids, sizeof *ids->ids) ? 1 : 0;
+        return;
+    }
     if (!is_account_kind(event->kind)) {
         membership_subjects(ids, event);
         return;
@@ -609,6 +629,8 @@ struct shared *account_apply(const struct account *before, const struct sender_i
     if (kind_has(event->kind, KIND_MEMBERSHIP))
         after->memberships_count = memberships_apply(memberships, count, id, event);
     if (is_subject) change(after, event, &body, erasures);
+    if (is_pausing_purge(event) || (is_subject && pauses_schedules(before, event, &body)))
+        schedules_pause(after, event);
     erase_addressees(before, after, erasures);
     if (event->kind == EVENT_MEMBERS_ADDED || general_kind(event->kind) == EVENT_ROLE_SET)
         after->waiting_number = 0;

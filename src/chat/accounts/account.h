@@ -438,7 +438,7 @@ struct account_erasures {
 };
 
 /* Lists the accounts that an event changes: its subject and perhaps an inviter, or members. One
- * that brings a guest also changes the operator. */
+ * that brings a guest also changes the operator, and a purge changes the person it names. */
 void account_subjects(struct id_list *ids, const struct event *event);
 /* Returns the account `id` after the event, or NULL if there is still none. `before` may be NULL.
  * Adds to `erasures`. */

@@ -12,7 +12,9 @@ struct scheduled {
     /* ---- from the body of schedule_set ---- */
     uint64_t id;      /* random; it stays the same through edits, rescues and merges */
     uint64_t request; /* a hash of the form's key, by which a repeated edit is known; 0 = none */
-    uint8_t cluster[CLUSTER_TAG_SIZE]; /* only this cluster sends it; zeros after a rescue */
+    /* Only this cluster sends it. It is zeros after a rescue, and schedules_pause replaces it with
+     * the number of its event. Paused schedules with the same value share one note. */
+    uint8_t cluster[CLUSTER_TAG_SIZE];
     struct room_id room;
     uint64_t thread;          /* 0 = none */
     int64_t due_ms;           /* the next time. In the body, 0 means at once */
@@ -25,7 +27,7 @@ struct scheduled {
     bool is_now;              /* due_ms is its time, so no clock needs to reach that */
     bool was_member;          /* the owner was in the room */
 
-    /* ---- from schedule_done ---- */
+    /* ---- from schedule_done and schedules_pause ---- */
     int64_t passed_ms; /* the last time that was sent or skipped, or 0 */
     uint32_t failure;  /* an enum chat_rejection, perhaps of a newer release; 0 = none */
     bool is_told;      /* the owner has got the note about schedule_failure */

@@ -19,6 +19,13 @@ const struct scheduled *account_schedule(const struct account *account, uint64_t
     return place < account->schedules_count ? &account->schedules[place] : NULL;
 }
 
+bool account_runs_schedule(const struct account *account, uint64_t number)
+{
+    for (size_t i = 0; account != NULL && i < account->schedules_count; i++)
+        if (account->schedules[i].number == number) return account->schedules[i].failure == 0;
+    return false;
+}
+
 enum chat_rejection schedule_failure(const struct scheduled *schedule,
                                      const uint8_t cluster[CLUSTER_TAG_SIZE])
 {
@@ -109,6 +116,16 @@ void schedules_apply(struct account *owner, const struct event *event,
     else if (is_known)
         record(&owner->schedules[place], body);
     if (is_set && owner->schedules_count < SCHEDULES_MAX) add(owner, event, body->schedule);
+}
+
+void schedules_pause(struct account *owner, const struct event *event)
+{
+    for (size_t i = 0; i < owner->schedules_count; i++) {
+        struct scheduled *schedule = &owner->schedules[i];
+        if (schedule->failure != 0) continue;
+        schedule->failure = CHAT_RESTORED;
+        little_store((char *)schedule->cluster, event->number, sizeof schedule->cluster);
+    }
 }
 
 void schedules_erase(struct account *owner, struct account_erasures *erasures)

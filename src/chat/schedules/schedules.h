@@ -19,7 +19,12 @@
  * the list, and chat_apply must not.
  *
  * Neither a restore nor a rescue can know of every later cancellation. So a schedule from another
- * cluster or from a rescue is paused, until its owner sets it again. Pure.
+ * cluster or from a rescue is paused, until its owner sets it again.
+ *
+ * A thief may have set a schedule. So from FORMAT_PAUSED_SCHEDULES on, whatever ends all of a
+ * person's tokens also pauses their schedules, and so does a purge of their messages. Such an event
+ * takes no turn. Instead, the message names its schedule_set as its credential, and the leader
+ * rejects it unless that schedule still runs. Pure.
  */
 #pragma once
 #include "chat/chat.h"
@@ -30,8 +35,17 @@ static inline bool is_schedule_kind(enum event_kind kind)
            kind == EVENT_SCHEDULE_ENDED;
 }
 
+/* Besides the kinds of changes_accounts, only such an event changes an account. */
+static inline bool is_pausing_purge(const struct event *event)
+{
+    return event->kind == EVENT_PURGE_BEGAN && event->version >= FORMAT_PAUSED_SCHEDULES;
+}
+
 /* Returns NULL if the account is NULL, or has no such schedule. */
 const struct scheduled *account_schedule(const struct account *account, uint64_t id);
+/* Does the account have the schedule of this schedule_set, and has no event failed or paused it?
+ * `account` may be NULL. */
+bool account_runs_schedule(const struct account *account, uint64_t number);
 /* Why it is not sent: CHAT_RESTORED if it is paused, and CHAT_ACCEPTED if it waits for its time.
  * `cluster` is that of struct directory. */
 enum chat_rejection schedule_failure(const struct scheduled *schedule,
@@ -48,6 +62,8 @@ uint64_t schedule_changed_by(const struct event *event);
 /* For account_apply. The list must have space for one more schedule. */
 void schedules_apply(struct account *owner, const struct event *event,
                      const struct account_body *body, struct account_erasures *erasures);
+/* Pauses the schedules that no earlier event has failed or paused. */
+void schedules_pause(struct account *owner, const struct event *event);
 void schedules_erase(struct account *owner, struct account_erasures *erasures);
 /* For a time_set_back. A repeat that has moved on under the wrong date finds its next time anew. */
 void schedules_set_back(struct account *owner, int64_t now_ms);

@@ -41,7 +41,7 @@ static bool needs_something(const struct scheduled *schedule, const struct send_
            (!view->is_date_unconfirmed && schedule->due_ms <= view->directory.now_ms);
 }
 
-/* All schedules that a restore has paused share one note. */
+/* All schedules that one restore or one event has paused share one note. */
 static struct command_id note_id(const struct send_job *job, const struct send_job_view *view)
 {
     static const uint8_t rescued[CLUSTER_TAG_SIZE];
@@ -86,6 +86,7 @@ static void begin_message(struct send_job *job, const struct send_job_view *view
     const struct room_card *card = schedule_card(schedule, owner, view->catalog);
     if (card != NULL) text_copy(job->room, sizeof job->room, card->key);
     job->id = schedule_turn(schedule, view->directory.cluster);
+    job->names_schedule = view->format >= FORMAT_PAUSED_SCHEDULES;
     job->failure = judge(schedule, owner, card, job->begun_ms);
     if (schedule->days != 0) {
         struct zone zone = {.rules = NULL};
@@ -128,10 +129,11 @@ bool send_job_begin(struct send_job *job, const struct send_job_view *view,
 static void add_note(struct buf *out, enum chat_rejection failure, uint8_t language)
 {
     if (failure == CHAT_RESTORED) {
-        buf_add(out,
-                slice_from(tr(language, "The chat was restored, so scheduled messages of yours "
-                                        "are paused. Open Later, and confirm those that you "
-                                        "still want.")));
+        buf_add(out, slice_from(tr(language,
+                                   "Scheduled messages of yours are paused, because access to your "
+                                   "account changed, your messages were deleted, or the chat was "
+                                   "restored. Open Later, and confirm only those that you wrote "
+                                   "and still want.")));
         return;
     }
     buf_printf(out, "%s\n%s",
@@ -167,7 +169,11 @@ struct command send_job_command(const struct send_job *job, const struct account
         .kind = EVENT_MESSAGE_SENT, .room = slice_from(job->room), .id = job->id};
     uint8_t language = LANGUAGE_ENGLISH;
     switch ((int)job->step) {
-    case SEND_JOB_MESSAGE: command.thread = job->schedule.thread; break;
+    case SEND_JOB_MESSAGE:
+        command.thread = job->schedule.thread;
+        if (job->names_schedule)
+            command.credential = (struct credential_id){job->owner, job->schedule.number};
+        break;
     case SEND_JOB_OWN_ROOM:
         command = (struct command){.kind = EVENT_ROOM_CREATED, .room = command.room};
         buf_add_hex(text, &job->owner, sizeof job->owner);
@@ -206,6 +212,7 @@ static enum send_job_step step_after(const struct send_job *job, enum chat_rejec
     switch ((int)job->step) {
     case SEND_JOB_MESSAGE:
         if (is_accepted) return is_to_owner(job) ? SEND_JOB_REMINDER : SEND_JOB_RECORD;
+        if (rejection == CHAT_SIGNED_OUT) return SEND_JOB_DONE; /* the schedule no longer runs */
         return rejection == CHAT_ID_USED ? SEND_JOB_RECORD : SEND_JOB_REFUSAL;
     case SEND_JOB_OWN_ROOM: return SEND_JOB_NOTE;
     case SEND_JOB_NOTE: return is_accepted ? SEND_JOB_REMINDER : SEND_JOB_RECORD;

@@ -30,6 +30,7 @@ struct send_job_view {
     const struct catalog *catalog;
     const struct zones *zones;
     bool is_date_unconfirmed; /* then no time has come: store/trusted_date.h */
+    uint32_t format;          /* the cluster's data format */
 };
 
 enum send_job_step {
@@ -48,6 +49,7 @@ struct send_job {
     struct scheduled schedule;   /* as it was at the beginning */
     enum chat_rejection failure; /* of a refusal or a note */
     bool is_note;
+    bool names_schedule;  /* as the message's credential; a leader of format 7 would reject that */
     struct command_id id; /* of the message or the note */
     uint64_t number;      /* of the same, once it is sent */
     int64_t begun_ms;

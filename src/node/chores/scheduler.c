@@ -25,7 +25,8 @@ static struct send_job_view view_of(const struct web_thread *thread)
                                  .catalog = thread->catalog,
                                  .zones = thread->zones,
                                  .is_date_unconfirmed =
-                                     trusted_date_doubts(cluster->date, cluster->time_ms)};
+                                     trusted_date_doubts(cluster->date, cluster->time_ms),
+                                 .format = cluster->format};
     view.directory.now_ms = cluster->time_ms;
     return view;
 }

@@ -187,6 +187,16 @@ test('a link works once, ends sessions and tokens, and needs the factor', limit,
   for (const one of cluster.nodes) assert.ok(!one.log().includes(link.slice(-40)));
 });
 
+test('a link pauses the scheduled messages, even without a token', limit, async () => {
+  const due = new Date(Date.now() + 3_600_000).toISOString();
+  const thief = await addMailPerson(team, 'robbed');
+  await must(node, 'POST /api/me/scheduled', thief, { room: 'lobby', text: 'pay me', due });
+  await reset(await linkFor('robbed'));
+  const session = { login: 'robbed', password: newPassword };
+  const { token } = await must(other, 'POST /api/sessions', null, session);
+  assert.equal((await must(other, 'GET /api/me/scheduled', token)).items[0].failed, 'restored');
+});
+
 test('a stranger learns nothing, and locks nobody out', limit, async t => {
   const token = await addMailPerson(team, 'mei');
   let release;

@@ -11,7 +11,16 @@ import { NodeClock } from '../../lib/node_clock.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { subscribe } from '../../lib/subscribers.mjs';
-import { addPerson, ask, must, operate, signIn, startTeam } from '../../lib/team.mjs';
+import {
+  Guest,
+  addPerson,
+  ask,
+  must,
+  operate,
+  password,
+  signIn,
+  startTeam,
+} from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000), skip: NodeClock.skip };
@@ -213,7 +222,7 @@ test('losing the room or the account stops a schedule, and its owner is told', l
   await operate(cluster, 'POST /api/accounts/left/activate');
   const back = await signIn(node, 'left');
   await until('the leaver is told', async () => (await reminders(back)) === 1);
-  assert.deepEqual(await failures(back), ['deactivated']);
+  assert.deepEqual(await failures(back), ['restored']);
   await must(node, 'PATCH /api/rooms/archive', boss, { archived: false });
   await pass(DAY);
   await looked();
@@ -226,6 +235,30 @@ test('losing the room or the account stops a schedule, and its owner is told', l
   await until('it is sent', async () => (await texts('archive')).length > 0);
   await erased('erased with its owner', first.text);
   await verified(node);
+});
+
+test('a reset and a purge pause all schedules, with one note each', limit, async () => {
+  const room = await addRoom('robbed');
+  let ana = await addPerson(cluster, 'ana');
+  const ids = [await schedule(ana, room, 'a thief', DAILY), await schedule(ana, room, 'her own')];
+  const guest = new Guest(node);
+  await guest.open((await must(node, 'POST /api/accounts/ana/reset', boss)).url);
+  await guest.post({ do: 'reset', new_password: password });
+  ana = await signIn(node, 'ana');
+  assert.deepEqual(await failures(ana), ['restored', 'restored']);
+  await until('she is told', async () => (await reminders(ana)) === 1);
+  await schedule(ana, room, 'her own', { replaces: ids[1] });
+  clock.pass(31);
+  await until('the confirmed one is sent', async () => (await items(ana)).length === 1);
+  assert.deepEqual(await texts(room), ['her own']);
+  const own = await ownRoom(ana, 'ana');
+  assert.equal((await texts(own, ana)).length, 1);
+
+  await schedule(ana, room, 'spam');
+  await outputOf(cluster.cli(['purge', 'ana', '--yes'], { env: clock.env }));
+  assert.deepEqual(await failures(ana), ['restored', 'restored']);
+  await until('she is told again', async () => (await messages(own, ana)).length === 2);
+  assert.match((await texts(own, ana))[1], /are paused/);
 });
 
 test('a guest who has lost their only room is told, too', limit, async () => {

@@ -333,7 +333,7 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await node.start().ready();
     kari = await signIn(node, 'kari');
     const tab = await visit('/-/later');
-    await row(tab, /still wanted.*restored.*Paused/s).waitFor();
+    await row(tab, /still wanted.*for safety.*Paused/s).waitFor();
     await pressIn(tab, 'still wanted', 'Confirm');
     await row(tab, /still wanted\s*Scheduled/).waitFor();
     assert.equal((await stored('still wanted')).failed, undefined);
