@@ -232,6 +232,14 @@ async function keepsTeam(t, format, has) {
   await keepsProfile(node, una);
   await keepsPolls(node, una);
   await keepsSchedules(cluster, node, una);
+  if (formatsFrom(8).includes(format)) await keepsTakenBack(node);
+}
+
+async function keepsTakenBack(node) {
+  const { items } = await mustAsk(node, 'GET /api/me/scheduled', await signIn(node, 'vera'));
+  assert.deepEqual(items.map(({ text, failed }) => [text, failed]), [['paused', 'restored']]);
+  const warnings = async () => (await node.status()).members[0].bot_warnings.join('\n');
+  await until('her bot is named', async () => /no longer read: of-vera/.test(await warnings()));
 }
 
 async function keepsProfile(node, una) {
