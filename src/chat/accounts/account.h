@@ -194,7 +194,7 @@ struct account {
     int64_t signed_in_ms;    /* when the last session began; 0 = never */
     uint64_t invitation;     /* number of the invitation that created it, or 0 */
     uint64_t refusal_number; /* of a provider_refused since the last sign-in, or 0 */
-    uint64_t return_number;  /* of the last activation, or end of being a guest; or 0 */
+    uint64_t return_number;  /* of the last activation or promotion (returns_by), or 0 */
 
     /* The numbers of the events that set the following texts; 0 = none. */
     uint64_t login_number, name_number, proof_number;
@@ -438,7 +438,7 @@ struct account_erasures {
 };
 
 /* Lists the accounts that an event changes: its subject and perhaps an inviter, or members. One
- * that brings a guest also changes the operator. */
+ * that brings a guest also changes the operator, and a purge changes the person it names. */
 void account_subjects(struct id_list *ids, const struct event *event);
 /* Returns the account `id` after the event, or NULL if there is still none. `before` may be NULL.
  * Adds to `erasures`. */
