@@ -157,8 +157,8 @@ for (const format of formatsFrom(3)) describe(`what ${format} can hold`, () => {
     test(`is in the directories: ${kind}`, limit, async t => {
       const { cluster, history } = await fromRelease(format, kind, { options: usual() });
       const delivered = [];
-      const server = http.createServer(({ headers }, response) => {
-        delivered.push(parseInt(headers['webhook-id'], 10));
+      const server = http.createServer(async (request, response) => {
+        delivered.push(JSON.parse(Buffer.concat(await request.toArray())).number);
         response.end();
       });
       t.after(() => cluster.down().finally(() => server.close()));
