@@ -150,7 +150,7 @@ test('the log has the deletions that a restore undoes, and restore names them', 
       `account_erased account=${id}`,
     ],
   );
-  assert.match(err, /erased accounts.*purged.*deleted rooms.*'access changed'/s);
+  assert.match(err, /what was deleted or taken .* is back.*'access changed'/s);
   assert.equal(code, 0);
 });
 
