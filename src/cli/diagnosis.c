@@ -25,6 +25,14 @@ bool diagnosis_is_hidden(const struct json *status)
     return node != NULL && json_is_null(json_get(node, "data_dir"));
 }
 
+const struct json *diagnosis_member(const struct json *status, struct slice name)
+{
+    const struct json *members = json_get(status, "members");
+    for (size_t i = 0; i < json_count(members); i++)
+        if (slice_equal(json_text(json_at(members, i), "name"), name)) return json_at(members, i);
+    return NULL;
+}
+
 static void add_missing_majority(struct buf *out, const struct json *members)
 {
     size_t voters = 0, away = 0;

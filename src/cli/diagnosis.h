@@ -20,3 +20,5 @@ bool diagnosis_is_hidden(const struct json *status);
 bool diagnosis_print(struct admin *admin, const char *outcome);
 /* Call it after a change. Names on err the nodes that may still show what the change took away. */
 void diagnosis_print_stale(struct admin *admin);
+/* Returns the member of that name in a status, or NULL. `status` may be NULL. */
+const struct json *diagnosis_member(const struct json *status, struct slice name);

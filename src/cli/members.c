@@ -124,16 +124,11 @@ static int promote(struct admin *admin, struct slice name, bool is_addition)
  * in this status yet. */
 static int64_t lacks(const struct json *status, struct slice name)
 {
-    const struct json *members = json_get(status, "members");
-    for (size_t i = 0; i < json_count(members); i++) {
-        const struct json *member = json_at(members, i);
-        struct slice state = json_text(member, "state");
-        int64_t behind;
-        if (!slice_equal(json_text(member, "name"), name)) continue;
-        if (slice_is(state, "away") || slice_is(state, "catching_up")) return -1;
-        return json_to_i64(json_get(member, "behind"), &behind) ? behind : -1;
-    }
-    return -1;
+    const struct json *member = diagnosis_member(status, name);
+    struct slice state = json_text(member, "state");
+    int64_t behind;
+    if (slice_is(state, "away") || slice_is(state, "catching_up")) return -1;
+    return json_to_i64(json_get(member, "behind"), &behind) ? behind : -1;
 }
 
 /* Is the member close enough to be promoted? The leader waits for the rest. In a busy cluster a
@@ -270,37 +265,41 @@ static int run_promote(const struct args *args)
     return code != 0 ? code : promote(&admin, name, false);
 }
 
-static void warn_if_left_out(struct admin *admin, struct slice name)
+static void warn_if_left_out(struct admin *admin, const struct json *member, struct slice name)
 {
-    struct errmsg errmsg;
-    LOCAL_RESPONSE(response);
-    const struct json *status = diagnosis_fetch_status(&admin->client, &response, &errmsg);
-    const struct json *members = json_get(status, "members");
-    for (size_t i = 0; i < json_count(members); i++) {
-        const struct json *member = json_at(members, i);
-        LOCAL_BUF(time, 64);
-        text_add_plain(&time, json_text(member, "left_out_at"));
-        if (time.len == 0 || !slice_equal(json_text(member, "name"), name)) continue;
-        admin_report(admin, 0,
-                     "warning: the chat went on without %.*s at %.*s. Its disk may have messages "
-                     "that the chat lacks, so keep its data if you can",
-                     (int)name.len, name.at, (int)time.len, time.at);
-    }
+    LOCAL_BUF(time, 64);
+    text_add_plain(&time, json_text(member, "left_out_at"));
+    if (time.len == 0) return;
+    admin_report(admin, 0,
+                 "warning: the chat went on without %.*s at %.*s. Its disk may have messages "
+                 "that the chat lacks, so keep its data if you can",
+                 (int)name.len, name.at, (int)time.len, time.at);
 }
 
 static int run_remove(const struct args *args)
 {
     struct admin admin;
+    struct errmsg errmsg;
     struct slice name = slice_from(args->words[1]);
     char done[128];
     int code = open_for(&admin, args, name, "a node's name");
     if (code != 0) return code;
-    warn_if_left_out(&admin, name);
+    LOCAL_RESPONSE(response);
+    const struct json *member =
+        diagnosis_member(diagnosis_fetch_status(&admin.client, &response, &errmsg), name);
+    warn_if_left_out(&admin, member, name);
     LOCAL_BUF(path, 1024);
     add_path(&path, name);
     snprintf(done, sizeof done, "%.*s is no longer a member.", NODE_NAME_MAX, name.at);
-    return admin_change(
+    code = admin_change(
         &admin, &(struct admin_change){.method = "DELETE", .path = buf_slice(&path), .done = done});
+    if (code != CLI_DONE || !json_flag(member, "stale")) return code;
+    fflush(args->cli->out);
+    return admin_report(&admin, CLI_DONE,
+                        "warning: %.*s may not know of its removal. If it still runs, it serves "
+                        "old data, also to people who lose their access later. Switch it off: the "
+                        "status no longer warns of it",
+                        (int)name.len, name.at);
 }
 
 static const struct verb verbs[] = {{"invite", "", run_invite},

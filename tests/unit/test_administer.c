@@ -82,6 +82,15 @@ static void a_member_is_promoted_and_removed(void **state)
            "DELETE /api/cluster/members/a%2F..%2Fb HTTP/1.1\r\n");
 }
 
+static void removing_a_member_that_is_away_warns_of_its_old_data(void **state)
+{
+    const char *members =
+        OK("{\"members\":[{\"name\":\"tea-2\",\"state\":\"away\",\"stale\":true}]}");
+    (void)state;
+    expect(ANSWERS(members, DONE), WORDS("members", "remove", "tea-2"), 0,
+           "tea-2 is no longer a member.\n", "If it still runs, it serves old data", NULL);
+}
+
 /* After a failed change, the command reads /status. Here it shows no reason for the failure. */
 #define WELL OK("{\"members\":[{\"name\":\"tea-1\",\"role\":\"voter\",\"state\":\"leader\"}]}")
 
@@ -375,6 +384,7 @@ int main(void)
         cmocka_unit_test(members_as_json_need_no_token),
         cmocka_unit_test(addresses_that_are_hidden_are_null_with_a_note),
         cmocka_unit_test(a_member_is_promoted_and_removed),
+        cmocka_unit_test(removing_a_member_that_is_away_warns_of_its_old_data),
         cmocka_unit_test(the_exit_code_says_how_a_change_ended),
         cmocka_unit_test(a_change_without_a_majority_fails_with_the_cause_and_a_remedy),
         cmocka_unit_test(a_node_with_the_older_secret_gets_a_signature_made_with_it),
