@@ -1010,8 +1010,8 @@ paths:
       summary: End this node's wait for the members that are down, once
       description: >-
         Those members may have messages that the chat then lacks. `/status` marks them as `awaited`.
-        409 with `not_waiting` if there are none, and with `old_data` if this node's data is known to
-        be old and a running voter has the rest.
+        A node that was only restarted begins to serve reads. 409 with `not_waiting` if there are
+        none.
       security: [{administrator: []}]
       responses: *change
   /api/cluster/rescue:
@@ -3293,7 +3293,7 @@ components:
               type: string
               format: date-time
               nullable: true
-              description: While it waits for the others, the time of its newest data
+              description: While it waits after a boot, a move or a copy, the time of its newest data
             joining:
               type: string
               nullable: true
@@ -3407,7 +3407,7 @@ components:
               other_history: {type: boolean, description: Its history contradicts that of the others; it ends}
               awaited:
                 type: boolean
-                description: It is away, and this node waits for it after a boot, a move or a copy
+                description: It is away, and this node waits for it before it votes or serves reads
               left_out_at:
                 type: string
                 format: date-time

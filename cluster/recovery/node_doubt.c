@@ -489,35 +489,74 @@ static void give_up_absent(struct node *node)
     guard_enter_term(&node->guard, term_after_jump(node));
 }
 
-/* Returns a running voter that has what this old node has forgotten, or NULL. */
-static const struct neighbour *voter_with_more(const struct node *node)
+/* ---- the first reads after a start ---- */
+
+bool node_is_unverified(const struct node *node)
 {
-    for (size_t i = 0; i < node->heartbeats.count && node->doubt.file.is_old; i++) {
-        const struct neighbour *other = &node->heartbeats.neighbours[i];
-        if (node_votes(node, other->id) && neighbour_is_up(other) &&
-            log_end_is_newer(other->last.log_end, node_log_end(node)) &&
-            other->last.log_end.index >= node->doubt.forgotten.stored)
-            return other;
-    }
-    return NULL;
+    return !node->doubt.is_verified && !(node->raft_is_open && node_is_only_voter(node));
 }
 
+bool node_misses(const struct node *node, const struct neighbour *other)
+{
+    if (node_is_in_doubt(node)) return node_awaits(node, other);
+    return node_is_unverified(node) && !node_is_old(node) && node->leadership.leader == 0 &&
+           node_votes(node, other->id) && !neighbour_is_up(other);
+}
+
+/* A new leader knows what is committed only when it has committed an entry of its own term. */
+static bool has_all_changes(const struct node *node)
+{
+    raft_index decided = fsm_decided(&node->fsm);
+    return node_is_ready(node) && (node_leads(node) || decided >= node->guard.leader_last ||
+                                   guard_term_at(&node->raft, decided) == node->leadership.term);
+}
+
+/* Does it hear a majority of the voters, and no member with more events? */
+static bool has_most_events(const struct node *node)
+{
+    size_t voters = node_votes(node, node->id), up = voters;
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (neighbour_is_up(other) && other->last.number > node->options.chat->number) return false;
+        voters += node_votes(node, other->id);
+        up += node_votes(node, other->id) && neighbour_is_up(other);
+    }
+    return 2 * up > voters;
+}
+
+static void allow_reads(struct node *node)
+{
+    node->doubt.is_verified = true;
+    node_changed(node);
+}
+
+/* A node with a full disk never gets ready, and all disks may be full. */
+static void verify(struct node *node)
+{
+    if (has_all_changes(node) || (node->guard.is_disk_full && has_most_events(node)))
+        allow_reads(node);
+}
+
+static bool misses_any(const struct node *node)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++)
+        if (node_misses(node, &node->heartbeats.neighbours[i])) return true;
+    return false;
+}
+
+/* After a mere restart the disk has forgotten nothing, so nobody needs to be left out. */
 void node_go_on(struct node *node, struct change_response *response)
 {
-    if (node->phase != NODE_RUNNING || node->is_silent || !awaits_any(node)) {
+    if (node->phase != NODE_RUNNING || node->is_silent || !misses_any(node)) {
         change_say(response, CHANGE_REJECTED, "not_waiting",
                    "This node does not wait for a member that is down");
         return;
     }
-    const struct neighbour *better = voter_with_more(node);
-    if (better != NULL) {
-        change_say(response, CHANGE_REJECTED, "old_data",
-                   "This node's data is old, and %s has more. Start the other members, or run "
-                   "livetea recover on %s",
-                   better->name, better->name);
-        return;
-    }
-    give_up_absent(node);
+    if (awaits_any(node))
+        give_up_absent(node);
+    else
+        log_warn("serving reads without a leader", "note=\"%s\"", "the data may be out of date");
+    allow_reads(node);
     change_say(response, CHANGE_DONE, "done", "This node goes on");
 }
 
@@ -561,10 +600,10 @@ static void report_wait(struct node *node, enum healing_cause cause, uint64_t no
     if (awaits_any(node) && is_vouched(node) && node->options.boot_wait_ms != UINT32_MAX) {
         errmsg_set(&advice, "After %u s (cluster.boot_wait), it goes on without them",
                    (unsigned)(node->options.boot_wait_ms / 1000));
-    } else if (awaits_any(node) && voter_with_more(node) == NULL) {
+    } else if (awaits_any(node)) {
         errmsg_set(&advice, "If you cannot start them, run livetea go-on on %s",
                    node->options.name);
-    } else if (!awaits_any(node) && blocker != NULL) {
+    } else if (blocker != NULL) {
         errmsg_set(&advice, "If you cannot start the absent members, run livetea go-on on %s",
                    blocker->name);
     }
@@ -632,6 +671,7 @@ void node_doubt_tick(struct node *node, uint64_t now_ms)
     } else if (doubt->file.is_old || strcmp(doubt->file.address, node->options.advertise) != 0) {
         if (node_is_up_to_date(node, 0)) end_doubt(node);
     }
+    if (!doubt->is_verified) verify(node);
     if (doubt->unsaved_ms != 0 && now_ms >= doubt->unsaved_ms + SAVE_AGAIN_MS) save(node);
     report(node, now_ms);
 }

@@ -23,6 +23,10 @@
  * It then marks them as left out, and skips at least TERM_JUMP terms. If one returns with entries
  * that the chat lacks, it saves them and brings them back (node_fork.h).
  *
+ * After any start, a node may also lack removals and revocations from the time when it was off. So
+ * it serves no reads until it has been up to date once, or the operator runs `livetea go-on`. That
+ * does not limit its votes. An only voter has missed nothing.
+ *
  * Every node also drops a member's raft messages until it has that member's first status heartbeat,
  * but only for some seconds: a member that does not know this node sends it none.
  */
@@ -40,6 +44,7 @@ struct doubt { /* only node_doubt.c changes it; times are clock_ms */
     bool is_copied;      /* a copy, or old, and its log may still lack entries */
     bool has_heard;      /* steps 1 and 2 are done */
     bool has_led_alone;  /* as an old only voter, so that its log has entries of its own */
+    bool is_verified;    /* it has been up to date since its start, or the operator ran go-on */
     uint64_t since_ms;   /* when step 1 began */
     struct progress_mark forgotten; /* the most that others have recalled beyond this log */
     uint64_t gave_up_ms;            /* when it last gave up absent members; 0: not in this wait */
@@ -65,6 +70,10 @@ bool node_is_old(const struct node *node);
 bool node_is_waiting(const struct node *node);
 /* Is this member absent, and does the wait go on because of that? */
 bool node_awaits(const struct node *node, const struct neighbour *other);
+/* May it lack changes from before its start? It then serves no reads either. */
+bool node_is_unverified(const struct node *node);
+/* Is this member absent, and would `livetea go-on` end a wait for it, to vote or to serve? */
+bool node_misses(const struct node *node, const struct neighbour *other);
 /* Must this node still ask that one for its list of members? A newer log may have other voters. */
 bool node_needs_list(const struct node *node, const struct neighbour *other);
 /* The guard's is_held and may_receive. */

@@ -73,3 +73,13 @@ export async function transferTo(cluster, node) {
 }
 
 export const say = (node, room, text, id = text) => node.say(room, text, { id });
+
+/* Lets a node that has started without a majority serve what it has. Resolves to the output. */
+export async function goOn(node) {
+  await until(`${node.name} waits`, async () =>
+    (await node.status()).members.some(member => member.awaited),
+  );
+  const { code, out, err } = await node.cluster.cli(['go-on', '--yes', '-n', node.url]);
+  assert.equal(code, 0, err);
+  return out;
+}

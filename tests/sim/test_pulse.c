@@ -1,6 +1,7 @@
 /* After a boot, a node goes on without absent voters only by evidence (node_pulse.h). Most cases
  * run with three and with five voters. `copy` is a majority with either of two sides: `stays`,
- * which runs in the end, and `dies`, which is absent then. */
+ * which runs in the end, and `dies`, which is absent then. The last cases are about reads after a
+ * mere restart. */
 #include <stdio.h>
 #include <unistd.h>
 
@@ -412,21 +413,32 @@ static void nobody_vouches_for_a_clone(void **state)
     }
 }
 
-static void go_on_refuses_old_data_beside_newer(void **state)
+/* The voter that runs has all that the image lacks, or misses the last message. */
+static void go_on_lets_old_data_catch_up_from_newer(void **state)
 {
-    begin_sides(3, 8192);
-    nodes_take_image(copy->place);
-    write_some(1);
-    simulation_run(&cluster, 1000);
-    cut_power(dies);
-    nodes_boot_image(copy->place);
-    simulation_run(&cluster, CHANCE_MS);
-    struct change_response response = go_on(copy);
-    assert_string_equal(response.error_code, "old_data");
-    assert_non_null(strstr(response.error_message, first_of(stays)->name));
-    simulation_run(&cluster, WAIT_MS);
-    assert_null(nodes_leader());
-    assert_all_return(2);
+    for (unsigned missed = 0; missed < 2; missed++) {
+        begin_sides(3, 8192);
+        nodes_take_image(copy->place);
+        write_some(1);
+        simulation_run(&cluster, 11 * 1000); /* until MEMBERS has it */
+        if (missed > 0) {
+            stop_side(stays);
+            write_some(1);
+            simulation_run(&cluster, 1000);
+        }
+        cut_power(dies);
+        nodes_boot_image(copy->place);
+        if (missed > 0) start_side(stays);
+        simulation_run(&cluster, CHANCE_MS);
+        assert_non_null(strstr(copy->node->healings.of[HEALING_OLD].detail, "livetea go-on"));
+        assert_string_equal(go_on(copy).error_code, "done");
+        WAIT_FOR(nodes_status(copy->place).availability == AVAILABLE);
+        assert_int_equal(copy->applied, 2);
+        assert_goes_on(3);
+        start_side(dies);
+        assert_all_have(3 + missed);
+        nodes_end(NULL);
+    }
 }
 
 /* The witness is heard, and gone again before anybody is elected. It has forgotten the image. */
@@ -449,6 +461,130 @@ static void an_image_waits_for_a_newer_log_that_it_has_heard_of(void **state)
     assert_all_return(2);
 }
 
+/* ---- reads after a restart, when the node may lack removals and revocations ---- */
+
+static enum availability availability(void)
+{
+    return nodes_status(copy->place).availability;
+}
+
+/* The states in which a node trusts its tokens (node/availability.h). */
+static bool serves(void)
+{
+    return availability() == AVAILABLE || availability() == BACKFILLING;
+}
+
+static void miss(unsigned count)
+{
+    write_some(1);
+    WAIT_FOR(nodes_are_level());
+    nodes_stop(copy->place);
+    write_some(count);
+}
+
+static void a_restarted_node_serves_only_after_it_has_caught_up(void **state)
+{
+    for (unsigned keep_log = 8; keep_log <= 8192; keep_log *= 1024) {
+        begin(3, keep_log, 0);
+        miss(40);
+        nodes_start(copy->place);
+        WAIT_FOR(serves());
+        assert_int_equal(copy->applied, 41);
+        nodes_end(NULL);
+    }
+}
+
+static void a_cut_stops_reads_only_after_a_restart(void **state)
+{
+    begin(3, 8192, 0);
+    simulation_isolate(&cluster, copy->place, true);
+    write_some(1);
+    simulation_run(&cluster, WAIT_MS);
+    assert_int_equal(availability(), AVAILABLE);
+    restart();
+    simulation_run(&cluster, WAIT_MS);
+    assert_int_equal(availability(), UNVERIFIED);
+    simulation_isolate(&cluster, copy->place, false);
+    WAIT_FOR(serves());
+    assert_int_equal(copy->applied, 1);
+}
+
+/* After a kill of all nodes, the first leader does not know at once what is committed. */
+static void a_new_leaders_first_message_is_not_enough(void **state)
+{
+    begin(3, 8192, 0);
+    miss(0);
+    for (unsigned i = 0; i < 3; i++)
+        cluster.computers[i].is_store_stuck = true;
+    write_some(1);
+    for (unsigned i = 0; i < 3; i++) {
+        computer_kill(&cluster.computers[i], false);
+        cluster.computers[i].is_store_stuck = false;
+        cluster.computers[i].disk.latency_ms = 300;
+    }
+    for (unsigned i = 0; i < 3; i++)
+        nodes_start(i);
+    WAIT_FOR(serves());
+    assert_int_equal(copy->applied, 2);
+}
+
+/* Its disk is sound, so it leaves nobody out, and keeps its term. */
+static void go_on_lets_a_lone_node_serve_until_its_next_start(void **state)
+{
+    char causes[QUORUM_CAUSES_MAX];
+    begin(3, 8192, 0);
+    unsigned other = third();
+    stop(3);
+    for (unsigned starts = 0; starts < 2; starts++) {
+        restart();
+        simulation_run(&cluster, WAIT_MS);
+        struct cluster_status status = nodes_status(copy->place);
+        assert_int_equal(status.availability, UNVERIFIED);
+        assert_true(status.members[other].is_awaited);
+        quorum_causes(causes, &status);
+        assert_non_null(strstr(causes, "livetea go-on"));
+        assert_string_equal(go_on(copy).error_code, "done");
+        status = nodes_status(copy->place);
+        assert_int_equal(status.availability, AVAILABLE);
+        assert_int_equal(status.members[other].left_out_at_ms, 0);
+        assert_in_range(status.term, 1, 100);
+        assert_string_equal(go_on(copy).error_code, "not_waiting");
+    }
+}
+
+static void an_only_voter_serves_at_once_but_not_its_stand_by(void **state)
+{
+    begin(1, 8192, 0);
+    nodes_start(nodes_add("tea-2"));
+    assert_true(operator_change(&cluster, CHANGE_ADD, 1, WAIT_MS));
+    WAIT_FOR(nodes_status(1).is_ready);
+    stop(2);
+    nodes_start(0);
+    assert_int_equal(availability(), AVAILABLE);
+    nodes_stop(0);
+    nodes_start(1);
+    simulation_run(&cluster, WAIT_MS);
+    assert_int_equal(nodes_status(1).availability, UNVERIFIED);
+}
+
+static void a_full_node_serves_only_if_it_has_missed_nothing(void **state)
+{
+    for (unsigned missed = 0; missed < 2; missed++) {
+        begin(3, 8192, 0);
+        miss(missed);
+        simulation_isolate(&cluster, copy->place, true);
+        nodes_start(copy->place);
+        nodes_disk(copy, 0);
+        simulation_run(&cluster, WAIT_MS);
+        assert_false(serves());
+        simulation_isolate(&cluster, copy->place, false);
+        simulation_run(&cluster, WAIT_MS);
+        assert_true(nodes_status(copy->place).is_disk_full);
+        assert_int_equal(serves(), missed == 0);
+        nodes_end(NULL);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -468,8 +604,14 @@ int main(void)
         PROMISE("P1", a_returning_node_keeps_what_only_its_log_has),
         PROMISE_WITH("P2", two_jumps_from_one_term_differ, NULL, nodes_end),
         PROMISE("P1", nobody_vouches_for_a_clone),
-        PROMISE_WITH("P1", go_on_refuses_old_data_beside_newer, NULL, nodes_end),
+        PROMISE("P1", go_on_lets_old_data_catch_up_from_newer),
         PROMISE_WITH("P1", an_image_waits_for_a_newer_log_that_it_has_heard_of, NULL, nodes_end),
+        cmocka_unit_test(a_restarted_node_serves_only_after_it_has_caught_up),
+        cmocka_unit_test_teardown(a_cut_stops_reads_only_after_a_restart, nodes_end),
+        cmocka_unit_test_teardown(a_new_leaders_first_message_is_not_enough, nodes_end),
+        cmocka_unit_test_teardown(go_on_lets_a_lone_node_serve_until_its_next_start, nodes_end),
+        cmocka_unit_test_teardown(an_only_voter_serves_at_once_but_not_its_stand_by, nodes_end),
+        cmocka_unit_test(a_full_node_serves_only_if_it_has_missed_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

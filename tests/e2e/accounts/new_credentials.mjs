@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster, freePorts } from '../../lib/cluster.mjs';
 import { postForm } from '../../lib/http.mjs';
+import { goOn } from '../../lib/members.mjs';
 import { Relay } from '../../lib/relay.mjs';
 import { Guest, addPerson, ask, askOnce, enable, must, operate } from '../../lib/team.mjs';
 import { deadline, pause, until } from '../../lib/wait.mjs';
@@ -91,6 +92,7 @@ test('a cut-off node answers 503 to each token and link that it may lack', limit
     links.push(new URL((await operate(cluster, what)).url).pathname);
   await Promise.all(cluster.up.map(other => other.kill()));
   node.start(['--cluster-advertise', node.address]);
+  await goOn(node);
   await until(
     'it serves pages',
     async () => (await askOnce(node, 'GET /-/sign-in').catch(() => null))?.status === 200,

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { program, top } from '../../lib/cluster.mjs';
 import { assertError, request } from '../../lib/http.mjs';
+import { goOn } from '../../lib/members.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { Guest, addPerson, ask, askOnce, assertShutOut, must, operate, password, signIn, startTeam } from '../../lib/team.mjs';
@@ -315,7 +316,7 @@ describe('three nodes', () => {
     assert.equal((await must(behind, 'GET /api/me', token)).login, 'kari');
   });
 
-  test('a node without a majority serves the sessions that it knows, also after a restart', limit, async () => {
+  test('a node without a majority serves the sessions that it knows, and after a restart needs go-on', limit, async () => {
     await cluster.ready();
     const [node, ...others] = nodes, guest = await new Guest(node).signIn('kari');
     for (const other of others) await other.kill();
@@ -325,6 +326,9 @@ describe('three nodes', () => {
     assertError(await askOnce(node, 'POST /api/sessions', null, { login: 'kari', password }), 503, 'no_leader');
     assert.equal(await node.stop(), 0);
     node.start();
+    await until('it waits', async () => (await node.status()).node.availability === 'unverified');
+    assertError(await askOnce(node, `GET ${messages}`, kari), 503, 'catching_up');
+    assert.match(await goOn(node), /has had no leader since its start.*goes on without/s);
     await until('it serves the session', async () => {
       const [known, unknown] = [await askOnce(node, `GET ${messages}`, kari), await askOnce(node, `GET ${messages}`)];
       return known.status === 200 && unknown.status === 401;

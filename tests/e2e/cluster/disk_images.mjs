@@ -240,7 +240,7 @@ test('P1: without evidence, only go-on ends a wait', limit, async t => {
   await allHave(cluster, ['before', 'after']);
 });
 
-test('go-on refuses old data while a voter with more runs', limit, async t => {
+test('go-on lets old data catch up from a voter with more', limit, async t => {
   const cluster = await start(t);
   const [witness, old, dead] = cluster.nodes;
   await takeImage(old);
@@ -248,9 +248,12 @@ test('go-on refuses old data while a voter with more runs', limit, async t => {
   await Promise.all([old.kill(), dead.kill()]);
   bootImage(old);
   await waits(old, 'old', dead);
-  const { code, err } = await cluster.cli(['go-on', '--yes', '-n', old.url]);
-  assert.equal(code, 1);
-  assert.match(err, /data is old, and tea-1 has more/);
+  const { code, out, err } = await cluster.cli(['go-on', '--yes', '-n', old.url]);
+  assert.equal(code, 0, err);
+  assert.match(out, /^tea-1 has newer data, and the chat goes on from that\.$/m);
+  await old.post('tea', 'after');
+  dead.start();
+  await allHave(cluster, ['new', 'after']);
 });
 
 test('P12: a node ends if a clone has taken its place', limit, async t => {

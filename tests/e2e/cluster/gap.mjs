@@ -6,6 +6,7 @@ import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { Cluster, differences } from '../../lib/cluster.mjs';
 import { json, post, postForm, postJson, request } from '../../lib/http.mjs';
+import { goOn } from '../../lib/members.mjs';
 import { Page, Refused, Socket, visit } from '../../lib/phoenix.mjs';
 import { addPerson, Guest, must, startTeam } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
@@ -89,7 +90,9 @@ test('a node with a gap serves the manual only to a session that it knows', { ti
 
   const get = where => request(three.url + where, { headers: { cookie } });
   await until('it knows of its gap', async () => /This node is catching up/.test((await get('/lobby')).text));
-  assert.equal((await get('/-/help/troubleshooting')).status, 200);
+  assert.equal((await get('/-/help/troubleshooting')).status, 503, 'the session may have ended');
+  await goOn(three);
+  await until('it serves the manual', async () => (await get('/-/help/troubleshooting')).status === 200);
   assert.equal((await request(`${three.url}/-/help/troubleshooting`)).status, 503);
 });
 

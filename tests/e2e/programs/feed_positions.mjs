@@ -7,6 +7,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { Cluster, program, top } from '../../lib/cluster.mjs';
 import { assertError } from '../../lib/http.mjs';
+import { goOn } from '../../lib/members.mjs';
 import { keepOldDisk } from '../../lib/old_disk.mjs';
 import { Page, View } from '../../lib/phoenix.mjs';
 import { outputOf } from '../../lib/requests.mjs';
@@ -167,7 +168,7 @@ test('a node that lags does not report that the history has gone back', limit, a
   await write(leader, null, ['last']);
   await Promise.all([leader.kill(), other.kill()]);
 
-  lagging.start();
+  await goOn(lagging.start());
   await until('it serves', async () => (await askOnce(lagging, `GET ${FEED}`)).status === 200);
   assertError(await askOnce(lagging, `GET ${FEED}?after=${position}`), 503, 'no_leader');
   leader.start();
