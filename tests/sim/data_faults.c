@@ -177,7 +177,7 @@ void data_faults_lose_witnesses(struct computer *victim)
     if (draw_chance(schedule, 75)) put_back(victim);
     for (unsigned i = 0; i < simulation->count; i++)
         if ((away >> i & 1) != 0 || i == victim->place) computer_start(&simulation->computers[i]);
-    if (simulation->boot_wait_ms == UINT32_MAX) return;
+    if (simulation->boot_wait_ms == UINT32_MAX || simulation->uses_go_on) return;
     users_finish(simulation->users);
     for (unsigned ms = 0; ms < GONE_ON_MS && !schedule->is_halted &&
                           simulation_leader(simulation) == simulation->count;

@@ -215,6 +215,24 @@ void ledger_put_back(struct computer *computer)
     ledger_lost(computer);
 }
 
+/* The operator gives up only what neither this node nor a voter that it hears has. */
+void ledger_go_on(const struct computer *computer)
+{
+    const struct simulation *simulation = computer->simulation;
+    if (simulation->ledger == NULL) return;
+    struct lapse *lapse = &simulation->ledger->lapses[computer->place];
+    uint64_t kept = ledger_held(computer);
+    for (unsigned i = 0; i < simulation->count; i++) {
+        const struct computer *other = &simulation->computers[i];
+        const struct neighbour *known =
+            heartbeats_know(&computer->node->heartbeats, other->disk.log.id);
+        if (known == NULL || !neighbour_is_up(known) || !node_votes(computer->node, known->id))
+            continue;
+        if (ledger_held(other) > kept) kept = ledger_held(other);
+    }
+    if (lapse->given_up_from == 0 || kept < lapse->given_up_from) lapse->given_up_from = kept + 1;
+}
+
 static bool is_good(const struct line *line)
 {
     return !line->is_cut && line->loss_percent == 0 && line->jitter_ms < HEARTBEAT_MS;
@@ -416,6 +434,8 @@ static enum exception why_forgotten(const struct computer *computer, uint64_t in
 {
     const struct simulation *simulation = computer->simulation;
     const struct lapse *lapse = &simulation->ledger->lapses[computer->place];
+    if (lapse->is_open && lapse->given_up_from != 0 && index >= lapse->given_up_from)
+        return GONE_ON;
     if (!lapse->is_open || lapse->began_ms == 0 || lapse->was_warned || is_clone_over(computer))
         return NO_EXCEPTION;
     if (lapse->is_whole && index <= lapse->committed) return NO_EXCEPTION;
@@ -676,8 +696,9 @@ bool ledger_lacks_healers(const struct simulation *simulation)
         const struct computer *computer = &simulation->computers[i];
         if (!is_voter(computer) || !ledger_may_use_data(computer) || ledger_held(computer) == 0)
             continue;
-        bool has_lost_part = ledger->excuse == LIKE_POWER_CUT && ledger->forked_at != 0 &&
-                             ledger_held(computer) >= ledger->forked_at;
+        bool has_jumped = ledger->excuse == LIKE_POWER_CUT || ledger->excuse == GONE_ON;
+        bool has_lost_part =
+            has_jumped && ledger->forked_at != 0 && ledger_held(computer) >= ledger->forked_at;
         usable++;
         forked += has_lost_part || has_forked(computer);
     }

@@ -5,7 +5,7 @@
  * in which no design can keep that promise. The ledger decides that from the disks, the lines and
  * the settings. Each exception has a bug in tests/mutations/excuses.txt that it must not excuse.
  *
- * Two of them excuse only that numbers are used again, and no loss. The run then goes on, and the
+ * Three of them excuse only that numbers are used again, and no loss. The run then goes on, and the
  * rescue must bring the messages back (rescues.h).
  *
  * In a simulation without a ledger, these functions do nothing.
@@ -18,6 +18,7 @@
     X(EVERY_COPY_LOST, "loss: no voter's disk had the entry any more")                            \
     X(LIKE_POWER_CUT, "fork: an image ended when its vouchers last heard it, and met no witness") \
     X(ONLY_VOTER, "fork: a copy of an only voter met no witness")                                 \
+    X(GONE_ON, "fork: the operator ran go-on on an older disk, which heard no witness")           \
     X(KEPT_WITHOUT_HEALING, "kept: cluster.heal was off, so a forked node exited")                \
     X(KEPT_BY_STRANGER, "kept: a forked node had a new address, or was removed")                  \
     X(KEPT_FROM_BEGINNING, "kept: the two histories shared no event")                             \
@@ -43,18 +44,19 @@ struct disk_mark { /* changes when a node takes part in raft */
 struct lapse { /* a computer runs on an older disk, and has not caught up since */
     bool is_open;
     bool is_image;
-    bool is_only_voter;    /* according to that disk */
-    bool has_led;          /* with that disk */
-    bool is_whole;         /* that disk had all entries that were committed when it came back */
-    bool has_taken_part;   /* its node has stored a term, a vote or an entry since */
-    bool was_warned;       /* before that, its process learned that the disk is old */
-    bool is_vouched;       /* it has looked like a power cut to a majority */
-    bool may_be_known;     /* a stand-by has run since the first commit that the disk lacks */
-    struct disk_mark mark; /* of that disk */
-    unsigned long_gone;    /* a bit for each computer that was long gone, according to that disk */
-    uint64_t began_ms;     /* when its node first ran on that disk; 0: not yet */
-    uint64_t committed;    /* the ledger's last index when the disk was replaced */
-    uint64_t witnessed;    /* the newest index that a node within its reach had */
+    bool is_only_voter;     /* according to that disk */
+    bool has_led;           /* with that disk */
+    bool is_whole;          /* that disk had all entries that were committed when it came back */
+    bool has_taken_part;    /* its node has stored a term, a vote or an entry since */
+    bool was_warned;        /* before that, its process learned that the disk is old */
+    bool is_vouched;        /* it has looked like a power cut to a majority */
+    bool may_be_known;      /* a stand-by has run since the first commit that the disk lacks */
+    struct disk_mark mark;  /* of that disk */
+    unsigned long_gone;     /* a bit for each computer that was long gone, according to that disk */
+    uint64_t began_ms;      /* when its node first ran on that disk; 0: not yet */
+    uint64_t committed;     /* the ledger's last index when the disk was replaced */
+    uint64_t witnessed;     /* the newest index that a node within its reach had */
+    uint64_t given_up_from; /* go-on has given up the entries from this index on; 0: none */
     uint64_t reached_ms[COMPUTERS_MAX]; /* since when it can reach each node; 0: it cannot */
 };
 
@@ -100,7 +102,7 @@ struct ledger {
 const char *exception_words(enum exception exception);
 static inline bool exception_needs_rescue(enum exception exception)
 {
-    return exception == LIKE_POWER_CUT || exception == ONLY_VOTER;
+    return exception == LIKE_POWER_CUT || exception == ONLY_VOTER || exception == GONE_ON;
 }
 static inline bool exception_keeps_messages(enum exception exception)
 {
@@ -119,6 +121,8 @@ void ledger_event(struct computer *computer, const struct event *event);
 void ledger_lost(struct computer *computer);
 /* The computer has got its copy back. */
 void ledger_put_back(struct computer *computer);
+/* The operator has ended the doubt of the computer's node. */
+void ledger_go_on(const struct computer *computer);
 /* A fault has damaged a copy of this event. */
 void ledger_bad_event(struct simulation *simulation, uint64_t number);
 /* Has any committed list of members had this id? */

@@ -112,6 +112,64 @@ bool operator_change(struct simulation *simulation, enum change_kind kind, unsig
     return true;
 }
 
+/* ---- go-on ---- */
+
+static void on_gone_on(struct change_request *request, const struct change_response *response)
+{
+    struct operator_request *asked = (struct operator_request *)request;
+    trace(&asked->simulation->schedule, "operator: go-on on %s: %s", asked->at->name,
+          response->error_code);
+    asked->simulation->go_ons += response->result == CHANGE_DONE;
+}
+
+bool operator_go_on(struct computer *computer)
+{
+    struct simulation *simulation = computer->simulation;
+    struct operator_request asked = {.request = {.kind = CHANGE_GO_ON, .on_changed = on_gone_on},
+                                     .simulation = simulation,
+                                     .at = computer};
+    uint64_t before = simulation->go_ons;
+    bool is_in_doubt = node_is_in_doubt(computer->node);
+    if (!computer_run(computer, ask, &asked) || simulation->go_ons == before) return false;
+    simulation->go_ons_in_doubt += is_in_doubt;
+    if (is_in_doubt) ledger_go_on(computer);
+    return true;
+}
+
+static bool waits_for_absent(struct computer *computer)
+{
+    struct cluster_status status;
+    if (computer->process.is_paused || !computer_status(computer, &status)) return false;
+    for (size_t i = 0; i < status.members_count; i++)
+        if (status.members[i].is_awaited) return true;
+    return false;
+}
+
+/* The command warns of clones, so the operator runs it on none, and beside none. */
+static bool should_go_on(struct simulation *simulation)
+{
+    bool waits = false;
+    for (unsigned i = 0; i < simulation->count; i++) {
+        struct computer *computer = &simulation->computers[i];
+        if (computer->is_clone && computer->process.is_running) return false;
+        waits = waits || waits_for_absent(computer);
+    }
+    return waits && !simulation->schedule.is_halted;
+}
+
+void operator_end_waits(struct simulation *simulation)
+{
+    struct schedule *schedule = &simulation->schedule;
+    if (!should_go_on(simulation)) return;
+    simulation_run(simulation, draw_between(schedule, JOIN_MS, PATIENCE_MS));
+    unsigned first = (unsigned)draw(schedule, simulation->count);
+    for (unsigned i = 0; i < simulation->count && should_go_on(simulation); i++) {
+        struct computer *computer = &simulation->computers[(first + i) % simulation->count];
+        if (waits_for_absent(computer) && operator_go_on(computer))
+            simulation_run(simulation, draw(schedule, 3 * ELECTION_MS));
+    }
+}
+
 /* ---- backups ---- */
 
 struct backup {

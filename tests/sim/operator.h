@@ -22,5 +22,9 @@ void operator_rejoin(struct simulation *simulation, unsigned place);
 /* Starts every node that should be up, and repeats requests that led to nothing. A node that exited
  * with code 3 has to rejoin, except in a random run in which it should have healed. */
 void operator_tend(struct simulation *simulation);
+/* Runs `livetea go-on` on this computer. Returns false if its node refuses. */
+bool operator_go_on(struct computer *computer);
+/* Does that for each node that waits, after a while, and lets the nodes run. */
+void operator_end_waits(struct simulation *simulation);
 /* Asks some node for a backup. It must have everything that was acknowledged before. */
 void operator_backup(struct simulation *simulation);

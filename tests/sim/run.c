@@ -37,6 +37,7 @@ enum {
     HEAL_PERCENT = 88,
     IMAGE_PERCENT = 30,
     INTERRUPT_PERCENT = 40,
+    GO_ON_PERCENT = 35,
     PATROL_MS = 2500, /* until a node has checked a short history */
     COLLECT_MS = 1000,
     UPLOAD_STAYS_MS = 3600 * 1000 /* at most, after its last piece */
@@ -284,6 +285,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         }
         uint64_t most_ms = draw_chance(schedule, 15) ? LASTS_LONG_MS : LASTS_MS;
         simulation_run(simulation, draw_between(schedule, 500, most_ms));
+        if (simulation->uses_go_on) operator_end_waits(simulation);
         if (draw_chance(schedule, OUTLOOK_PERCENT)) faults_try_outlook(simulation);
         dates_repair(simulation);
         faults_repair(simulation);
@@ -336,6 +338,7 @@ static void begin(struct simulation *simulation, const struct run_options *optio
                                                             : options->files == FILES_ALWAYS;
     simulation->may_heal = draw_chance(&chance, HEAL_PERCENT);
     simulation->boot_wait_ms = waits_ms[draw(&chance, 8)];
+    simulation->uses_go_on = draw_chance(&chance, GO_ON_PERCENT);
     trace(&simulation->schedule,
           "---- %u founders, heal %d, boot_wait %u ms, disks %u ms, files %d", founders,
           simulation->may_heal, (unsigned)simulation->boot_wait_ms, simulation->disk_ms,

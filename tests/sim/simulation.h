@@ -83,6 +83,7 @@ struct simulation {
     bool has_files;          /* nodes run cluster/files/files.h */
     bool has_twins;          /* nodes listen on all addresses, and twins.h starts copies */
     bool seeks_forks;        /* see run.h */
+    bool uses_go_on;         /* the operator ends waits with `livetea go-on` */
     bool has_bad_events;     /* some store has had a bad bit */
     int64_t uploads_from_ms; /* no upload began before this wall time; 0: clients upload nothing */
     int64_t passed_ms;       /* all wall clocks have jumped by this much */
@@ -101,11 +102,12 @@ struct simulation {
     char complaint[1100]; /* a node that exited for no good reason; empty: none */
     uint64_t kills, exits, elections, gaps, searched_again, found, changes, rejoined, outlooks,
         backups, restored;
-    uint64_t twins, twins_refused; /* that were started, and that exited with 3 */
-    uint64_t wrong_dates;          /* that dates.h has begun */
-    uint64_t links_used_up;        /* clients who came too late for an invitation */
-    uint64_t locked_out;           /* messages of deactivated accounts that were rejected */
-    uint64_t fetched_erased;       /* events about accounts that nodes got without their bodies */
+    uint64_t twins, twins_refused;    /* that were started, and that exited with 3 */
+    uint64_t go_ons, go_ons_in_doubt; /* that a node has accepted, and that left members out */
+    uint64_t wrong_dates;             /* that dates.h has begun */
+    uint64_t links_used_up;           /* clients who came too late for an invitation */
+    uint64_t locked_out;              /* messages of deactivated accounts that were rejected */
+    uint64_t fetched_erased; /* events about accounts that nodes got without their bodies */
     uint64_t room_facts[ROOM_FACTS], file_facts[FILE_FACTS];
     uint64_t losses; /* faults that took data from a machine */
     uint64_t healed[HEALING_CAUSES], interrupted;

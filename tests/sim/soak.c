@@ -35,6 +35,7 @@ struct totals {
         proof_ms, proof_max_ms;
     uint64_t wait_max_ms;
     uint64_t twins, twins_refused;
+    uint64_t go_on_seeds, doubt_seeds, go_ons;
     uint64_t teams, teams_restored, links_used_up, locked_out, fetched_erased;
     uint64_t private_teams, private_restored, room_facts[ROOM_FACTS];
     uint64_t with_files, file_facts[FILE_FACTS];
@@ -92,6 +93,9 @@ static void raise_to(uint64_t *most, uint64_t value)
 static void add_healings(struct totals *totals, const struct simulation *counts)
 {
     totals->interrupted += counts->interrupted;
+    totals->go_ons += counts->go_ons;
+    totals->go_on_seeds += counts->go_ons > 0;
+    totals->doubt_seeds += counts->go_ons_in_doubt > 0;
     totals->twins += counts->twins;
     totals->twins_refused += counts->twins_refused;
     for (int i = 0; i < HEALING_CAUSES; i++)
@@ -184,6 +188,8 @@ static void report_healings(const struct totals *t)
     printf(" interrupted %" PRIu64 "\n", t->interrupted);
     printf("twins: %" PRIu64 " started, %" PRIu64 " exited as copies\n", t->twins,
            t->twins_refused);
+    printf("go-on: %" PRIu64 " times in %" PRIu64 " seeds; in %" PRIu64 " it left members out\n",
+           t->go_ons, t->go_on_seeds, t->doubt_seeds);
     printf("seeds with a promise that could not be kept:\n");
     for (int i = NO_EXCEPTION + 1; i < EXCEPTIONS; i++)
         printf("%8" PRIu64 "  %s\n", t->exceptions[i], exception_words((enum exception)i));
@@ -238,7 +244,8 @@ static bool is_telling(const struct totals *t)
     if (t->seeds < TELLING_SEEDS) return true;
     bool is_rich = t->found > 0 && t->searched_again > 0 && t->gaps > 0 && t->changes > 0 &&
                    t->exits > 0 && t->restored > 0 && t->links_used_up > 0 && t->locked_out > 0 &&
-                   t->fetched_erased > 0 && t->unread_mentions > 0 && t->unread_replies > 0;
+                   t->fetched_erased > 0 && t->unread_mentions > 0 && t->unread_replies > 0 &&
+                   t->doubt_seeds > 0;
     for (int i = 0; i < ROOM_FACTS; i++)
         is_rich = is_rich && t->room_facts[i] > 0;
     for (int i = 0; i < FILE_FACTS; i++)

@@ -209,6 +209,53 @@ static void a_warned_image_after_the_wait(void **state)
     judge();
 }
 
+/* Only the image hears the witness. With two others that lack the entry, it is a majority. */
+static void go_on_beside_a_witness(void **state)
+{
+    begin_with_ledger(5, FOREVER);
+    unsigned places[4], count = 0;
+    for (unsigned i = 0; i < 5; i++)
+        if (i != copy->place) places[count++] = i;
+    struct computer *witness = &cluster.computers[places[0]];
+    nodes_take_image(copy->place);
+    nodes_stop(places[2]);
+    nodes_stop(places[3]);
+    write_some(1);
+    WAIT_FOR(ledger_held(witness) == ledger.committed);
+    for (unsigned i = 0; i < 4; i++)
+        computer_kill(&cluster.computers[places[i]], true);
+    nodes_boot_image(copy->place);
+    for (unsigned i = 2; i < 4; i++) {
+        network_cut(&cluster.network, places[0], places[i], true);
+        network_cut(&cluster.network, places[i], places[0], true);
+        nodes_start(places[i]);
+    }
+    nodes_start(witness->place);
+    simulation_run(&cluster, 2 * CHANCE_MS);
+    assert_true(operator_go_on(copy));
+    for (unsigned i = 2; i < 4; i++)
+        assert_true(operator_go_on(&cluster.computers[places[i]]));
+    try_writing(copy, 4 * CHANCE_MS);
+    simulation_isolate(&cluster, witness->place, false);
+    assert_int_equal(judge(), NO_EXCEPTION);
+}
+
+static void go_on_without_a_witness(void **state)
+{
+    begin_with_ledger(3, FOREVER);
+    struct computer *witness = nodes_leader(), *away = &cluster.computers[third()];
+    nodes_stop(away->place);
+    nodes_take_image(copy->place);
+    write_some(1);
+    computer_kill(witness, false);
+    nodes_start(away->place);
+    nodes_boot_image(copy->place);
+    simulation_run(&cluster, CHANCE_MS);
+    assert_true(operator_go_on(copy));
+    try_writing(away, 2 * CHANCE_MS);
+    assert_int_equal(judge(), GONE_ON);
+}
+
 /* ---- lost data ---- */
 
 static void a_leader_is_emptied_while_it_admits_a_node(void **state)
@@ -292,6 +339,8 @@ int main(void)
         cmocka_unit_test_teardown(a_node_starts_with_a_bad_event_after_a_fork, end),
         cmocka_unit_test_teardown(an_image_that_nobody_vouches_for, end),
         cmocka_unit_test_teardown(a_warned_image_after_the_wait, end),
+        cmocka_unit_test_teardown(go_on_beside_a_witness, end),
+        cmocka_unit_test_teardown(go_on_without_a_witness, end),
         cmocka_unit_test_teardown(a_leader_is_emptied_while_it_admits_a_node, end),
         cmocka_unit_test_teardown(all_logs_are_damaged, end),
         cmocka_unit_test_teardown(a_node_boots_while_another_moves_with_a_bad_log, end),

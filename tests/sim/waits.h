@@ -1,5 +1,5 @@
 /* Counts the runs in which the chat stood still for a waiting node, although no older disk was ever
- * used. That is the price of not trusting a timer. The simulated operator never runs go-on. */
+ * used. That is the price of not trusting a timer. */
 #pragma once
 
 struct computer;
