@@ -31,6 +31,18 @@ void node_fatal(const struct node *node, int exit_code, const char *format, ...)
     node->options.handler.on_fatal(node->options.handler.owner, exit_code, error_message);
 }
 
+/* Returns the stand-by with the most events, or NULL if there is none or another node votes. */
+static const struct neighbour *best_stand_by(const struct node *node)
+{
+    const struct neighbour *best = NULL;
+    for (size_t i = 0; node->raft_is_open && i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (node_votes(node, other->id)) return NULL;
+        if (best == NULL || other->last.number > best->last.number) best = other;
+    }
+    return best;
+}
+
 void node_fatal_data(const struct node *node, const char *format, ...)
 {
     char error_message[REJOIN_WORDS_MAX], rejoin[REJOIN_WORDS_MAX], text[2 * REJOIN_WORDS_MAX + 2];
@@ -38,7 +50,16 @@ void node_fatal_data(const struct node *node, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(error_message, sizeof error_message, format, arguments);
     va_end(arguments);
-    data_dir_rejoin_words(node->options.dir, node->options.advertise, rejoin);
+    const struct neighbour *stand_by = best_stand_by(node);
+    if (stand_by == NULL) {
+        data_dir_rejoin_words(node->options.dir, node->options.advertise, rejoin);
+    } else {
+        snprintf(rejoin, sizeof rejoin,
+                 "To go on with the stand-by's history, stop that node and run livetea recover on "
+                 "%s. Then move the content of %s aside%s, and let this node join with a token "
+                 "from livetea members invite",
+                 stand_by->name, node_data_path(node), data_dir_keep_words(node_data_path(node)));
+    }
     snprintf(text, sizeof text, "%s. %s", error_message, rejoin);
     node->options.handler.on_fatal(node->options.handler.owner, 3, text);
 }

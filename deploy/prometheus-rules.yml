@@ -32,7 +32,7 @@ groups:
       - alert: LiveTeaOtherHistory
         expr: livetea_raft_peer_other_history == 1
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.peer }} has another history than {{ $labels.instance }}: replace it"}
+        annotations: {summary: "{{ $labels.peer }} has another history than {{ $labels.instance }}: keep its data"}
       - alert: LiveTeaSecondCluster
         expr: livetea_second_cluster == 1
         labels: {severity: critical}

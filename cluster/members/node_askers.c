@@ -83,6 +83,17 @@ static struct asker *remember(struct node *node, const struct membership_questio
     return place;
 }
 
+/* Are this node and the one that asks the only voters? */
+static bool is_other_of_two(const struct node *node, const struct membership_question *question)
+{
+    for (size_t i = 0; i < node->heartbeats.count; i++) {
+        const struct neighbour *other = &node->heartbeats.neighbours[i];
+        if (node_votes(node, other->id) != slice_is(self_name(question->self), other->name))
+            return false;
+    }
+    return node_votes(node, node->id);
+}
+
 void node_askers_judge(struct node *node, const struct membership_question *question,
                        struct membership_response *response)
 {
@@ -95,7 +106,11 @@ void node_askers_judge(struct node *node, const struct membership_question *ques
     if (!node->options.may_heal || !membership_lists(response, question->self)) return;
     response->verdict = MEMBERSHIP_HEALS;
     node_view(node, &view);
-    if (!node_has_leader(node) || !change_has_majority(&view, &why)) {
+    if (!node_has_leader(node) && is_other_of_two(node, question)) {
+        SAY("One of two voters cannot admit the other. Stop that node, and run livetea recover on "
+            "%s",
+            node->options.name);
+    } else if (!node_has_leader(node) || !change_has_majority(&view, &why)) {
         SAY("The members need a healthy majority to admit this node. Bring the others back. If "
             "their data is lost too, run livetea recover on a node that has its data");
     } else if (!asker->may_come) {

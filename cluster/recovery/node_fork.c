@@ -41,6 +41,8 @@ static int read_store(struct reading *reading, struct event_store *store, uint64
     if (rv != 0) return errmsg_fail(errmsg, rv, "its history cannot be read: %s", err_words(rv));
     uint64_t last = reading->meta.number;
     reading->part.fork = last > count ? last - count : 0;
+    /* No event can show later that such a part is this chat's (node_rescue.c). */
+    reading->part.is_compared = last == 0;
     for (uint64_t number = reading->part.fork + 1; rv == 0 && number <= last; number++) {
         rv = event_reader_from(reader, number, 1, keep_event, &reading->part);
         if (rv != 0) errmsg_set(errmsg, "event %" PRIu64 " cannot be read", number);
@@ -106,9 +108,9 @@ static bool save(struct node *node, struct saved_part part)
 {
     struct rescue_file *file = &node->rescuing.file;
     struct errmsg errmsg;
-    if (node->rescuing.is_damaged) {
+    if (node->rescuing.flaw != NULL) {
         saved_part_close(&part);
-        errmsg_set(&errmsg, "its file RESCUE is damaged. Move that away");
+        errmsg_set(&errmsg, "its file RESCUE %s. Move that away", node->rescuing.flaw);
         cannot_save(node, ERR_DATA, &errmsg);
     }
     bool is_new = rescue_file_add(file, part);
@@ -253,6 +255,7 @@ void node_fork_refused(struct node *node, const struct membership_response *resp
     if (rejoin->former.number < shown) return;
     node_fatal(node, 3,
                "the history in %s is not the cluster's, so this node keeps it and does not "
-               "heal. %s. To give it up, move the directory away",
-               rejoin->path, response->error_message);
+               "heal. %s. To join that cluster, move the directory's content aside%s, and use a "
+               "token from livetea members invite. livetea setup --join TOKEN --replace does both",
+               rejoin->path, response->error_message, data_dir_keep_words(rejoin->path));
 }

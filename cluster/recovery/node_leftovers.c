@@ -26,12 +26,12 @@ int node_rescue_dismiss(struct node *node, size_t *count, struct errmsg *errmsg)
     struct rescue_file rest = rescuing->file;
     rest.left.count = 0;
     *count = rescuing->file.left.count;
-    if (*count == 0 && !rescuing->is_damaged) return 0;
+    if (*count == 0 && rescuing->flaw == NULL) return 0;
     int rv = rescue_file_save(&rest, node_data_path(node), errmsg);
     if (rv != 0) return rv;
     log_warn("the rest of a rescue is dismissed", "events=%zu", *count);
     leftovers_close(&rescuing->file.left);
-    rescuing->is_damaged = false;
+    rescuing->flaw = NULL;
     if (rest.parts_count == 0)
         node_healing(node, HEALING_RESCUE, HEALING_DONE, "The rest was dismissed.");
     return 0;

@@ -245,6 +245,12 @@ static void report(struct node *node)
         bool is_recent = llabs(clock_wall_ms() - rejoin->repaired_at_ms) < REPORTED_MS;
         node_healing(node, HEALING_DAMAGED, is_recent ? HEALING_DONE : HEALING_NONE,
                      "It has repaired its history. Check its disk. Found: %s.", rejoin->reason);
+    } else if (rejoin->done_at_ms != 0 && cause == HEALING_FORK) {
+        /* This node's disk was sound, and the rescue has its own report. */
+        bool is_news =
+            healing_is_open(&node->healings.of[cause]) || node->rescuing.file.parts_count > 0;
+        node_healing(node, cause, is_news ? HEALING_DONE : HEALING_NONE,
+                     "It has joined again, and has the chat's history.");
     } else if (rejoin->done_at_ms != 0) {
         bool is_recent = llabs(clock_wall_ms() - rejoin->done_at_ms) < REPORTED_MS;
         node_healing(node, cause, is_recent ? HEALING_DONE : HEALING_NONE,

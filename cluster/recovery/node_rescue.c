@@ -24,8 +24,8 @@ void node_rescue_start(struct node *node)
     (void)unlink(path); /* a crash may have left it, with texts */
     int rv = rescue_file_load(&rescuing->file, node_data_path(node), &errmsg);
     if (rv == ERR_IO) node_fatal(node, 1, "%s", errmsg.text);
-    rescuing->is_damaged = rv != 0;
-    bool has_lost_markers = rescuing->is_damaged;
+    if (rv != 0) rescuing->flaw = "is damaged";
+    bool has_lost_markers = rv != 0;
     for (size_t i = 0; i < rescuing->file.parts_count; i++)
         has_lost_markers |= !rescuing->file.parts[i].is_compared;
     if (has_lost_markers) markers_clear(node->options.markers);
@@ -84,6 +84,26 @@ static size_t count_common(const struct node *node, const struct saved_part *par
     return common;
 }
 
+/* Does the chat have the part's first event, or the one before it? Any chat could go on with an
+ * event number 1, so that counts only from a node that had stored no event (node_fork.c). */
+static bool continues_chat(const struct node *node, const struct saved_part *part)
+{
+    struct event first = saved_part_event(part, 0), before;
+    if (count_common(node, part) > 0) return true;
+    if (first.number == 1) return part->is_compared;
+    return node_event_at(node, first.number - 1, &before) == 0 &&
+           event_follows(&first, &before.digest);
+}
+
+/* One part suffices, because an earlier part may continue a later one. */
+static bool is_of_this_chat(const struct node *node)
+{
+    const struct rescue_file *file = &node->rescuing.file;
+    for (size_t i = 0; i < file->parts_count; i++)
+        if (continues_chat(node, &file->parts[i])) return true;
+    return false;
+}
+
 /* Whatever was saved earlier may rest on numbers that this part has lost, too. */
 static void lower_forks(struct rescue_file *file, size_t place)
 {
@@ -100,7 +120,7 @@ static void compare_parts(struct node *node)
     struct rescue_file *file = &node->rescuing.file;
     for (size_t i = 0; i < file->parts_count; i++) {
         struct saved_part *part = &file->parts[i];
-        if (part->is_compared) continue;
+        if (part->is_compared && saved_part_event(part, 0).number > 1) continue;
         size_t common = count_common(node, part);
         if (common > 0) part->fork = saved_part_event(part, common - 1).number;
         if (common < part->count) lower_forks(file, i);
@@ -130,6 +150,12 @@ static void begin_part(struct node *node)
     if (rescuing->goal == 0 && has_chats_history(node))
         rescuing->goal = node->options.chat->number + 1;
     if (rescuing->goal == 0 || node->guard.durable + 1 < rescuing->goal) return;
+    if (!is_of_this_chat(node)) {
+        node_rescue_close(node);
+        rescuing->is_unsaved = false;
+        rescuing->flaw = "does not continue this chat's history, so nothing in it is sent";
+        return;
+    }
     compare_parts(node);
     const struct saved_part *part = &rescuing->file.parts[0];
     if (saved_part_event(part, part->count - 1).number <= part->fork)
@@ -273,10 +299,10 @@ static void report(struct node *node)
 {
     const struct rescuing *rescuing = &node->rescuing;
     const struct rescue_file *file = &rescuing->file;
-    if (rescuing->is_damaged) {
+    if (rescuing->flaw != NULL) {
         node_healing(node, HEALING_RESCUE, HEALING_STUCK,
-                     "%s/RESCUE is damaged. To delete it, run livetea rescue --dismiss on %s.",
-                     node_data_path(node), node->options.name);
+                     "%s/RESCUE %s. To delete it, run livetea rescue --dismiss on %s.",
+                     node_data_path(node), rescuing->flaw, node->options.name);
     } else if (rescuing->planner != NULL) {
         node_healing(node, HEALING_RESCUE, HEALING_REPAIRS,
                      "It brings them back. Lost events: %zu. Sent so far: %" PRIu64 ".",

@@ -2,7 +2,8 @@
  *
  *   1. It waits until it is ready, and its digests agree with the leader's. A forked node can be
  *      ready for a moment, and would then find every id in its own store.
- *   2. It drops the saved events that the chat has under the same number.
+ *   2. It drops the saved events that the chat has under the same number. RESCUE may have outlived
+ *      its directory, so the node sends nothing unless the file continues this chat's history.
  *   3. It sends what the planner plans (chat/rescue/rescue.h), one command at a time. A majority
  *      gets the command's files first (files/rescued.c).
  *   4. It replaces the part by the events that are left (node_leftovers.h).
@@ -22,7 +23,7 @@ enum rescue_stage { RESCUE_PLANS, RESCUE_AWAITS_FILE, RESCUE_AWAITS_ANSWER };
 
 struct rescuing { /* only node_fork.c, node_rescue.c and node_leftovers.c change it */
     struct rescue_file file;
-    bool is_damaged;   /* the file on disk, which therefore stays as it is */
+    const char *flaw;  /* why the file on disk is not used, and stays as it is; or NULL */
     bool is_unsaved;   /* the file on disk is older */
     uint64_t saved_ms; /* clock_ms of the last attempt */
     uint64_t goal;     /* the store needs this event before a part begins; 0: not known yet */

@@ -46,8 +46,8 @@ static void note_asker(struct node *node, const char *self)
     if (!is_due(&rivals->logged_ms, now_ms, RIVAL_LOG_MS)) return;
     log_error("another cluster counts this node as its member",
               "peer=%s note=\"stop the nodes of one cluster, and add them to the other with empty "
-              "directories\"",
-              self);
+              "directories%s\"",
+              self, data_dir_keep_words(node_data_path(node)));
 }
 
 static const struct neighbour *member_at(const struct node *node, const char *address)
@@ -92,8 +92,8 @@ void node_rival_responded(struct node *node, const char *address,
               "by=%s note=\"livetea recover or restore made a new cluster there, so this node "
               "accepts no messages. To keep this cluster, stop the new one and restart this node. "
               "To keep the new one, save this node's history with livetea export --stale, then add "
-              "it there with an empty directory\"",
-              member->name);
+              "it there with an empty directory%s\"",
+              member->name, data_dir_keep_words(node_data_path(node)));
     node_drop_readiness(node);
 }
 

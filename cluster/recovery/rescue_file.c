@@ -95,7 +95,8 @@ static bool has_end_of(const struct saved_part *part, const struct saved_part *o
 /* The later part counts where both have an event, because it may have erased it. */
 static struct saved_part join(const struct saved_part *earlier, const struct saved_part *later)
 {
-    struct saved_part both = {.fork = earlier->fork < later->fork ? earlier->fork : later->fork};
+    struct saved_part both = {.fork = earlier->fork < later->fork ? earlier->fork : later->fork,
+                              .is_compared = later->is_compared};
     for (size_t i = 0, k = 0; i < earlier->count || k < later->count;) {
         uint64_t one = i < earlier->count ? saved_part_event(earlier, i).number : UINT64_MAX;
         uint64_t other = k < later->count ? saved_part_event(later, k).number : UINT64_MAX;

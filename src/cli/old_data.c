@@ -13,6 +13,7 @@
 
 struct move {
     const char *from, *to;
+    bool keeps_rescue;
     struct errmsg *errmsg;
 };
 
@@ -31,7 +32,7 @@ bool old_data_exists(const char *data_dir)
     size_t found = 0;
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
         found += has(data_dir, signs[i]);
-    return found >= 2;
+    return found >= 2 || data_dir_has_rescue(data_dir);
 }
 
 /* The secret stays, because the other nodes and the operator's scripts may have copies of it. */
@@ -39,7 +40,7 @@ static int move_one(void *owner, const char *name)
 {
     const struct move *move = owner;
     char from[PATH_MAX], to[PATH_MAX];
-    if (data_dir_is_old_copy(name) ||
+    if (data_dir_is_old_copy(name) || (move->keeps_rescue && strcmp(name, "RESCUE") == 0) ||
         slice_has_word(slice_of("LOCK lost+found secret"), slice_from(name)))
         return 0;
     snprintf(from, sizeof from, "%s/%s", move->from, name);
@@ -49,16 +50,16 @@ static int move_one(void *owner, const char *name)
     return errmsg_fail(move->errmsg, ERR_IO, "cannot move %s to %s: %s", from, to, strerror(errno));
 }
 
-static int move_all(const char *from, const char *to, struct errmsg *errmsg)
+static int move_all(const char *from, const char *to, bool keeps_rescue, struct errmsg *errmsg)
 {
-    int rv = file_list(from, move_one, &(struct move){from, to, errmsg}, errmsg);
+    int rv = file_list(from, move_one, &(struct move){from, to, keeps_rescue, errmsg}, errmsg);
     if (rv == 0) rv = file_sync_directory(to, errmsg);
     return rv != 0 ? rv : file_sync_directory(from, errmsg);
 }
 
 int old_data_put_back(const char *aside, const char *data_dir, struct errmsg *errmsg)
 {
-    int rv = move_all(aside, data_dir, errmsg);
+    int rv = move_all(aside, data_dir, false, errmsg);
     if (rv == 0) (void)rmdir(aside);
     return rv;
 }
@@ -78,12 +79,12 @@ static int make_folder(char aside[PATH_MAX], const char *parent)
 }
 
 static int move_below(char aside[PATH_MAX], const char *data_dir, const char *parent,
-                      struct errmsg *errmsg)
+                      bool keeps_rescue, struct errmsg *errmsg)
 {
     if (make_folder(aside, parent) != 0)
         return errmsg_fail(errmsg, ERR_IO, "cannot create %s: %s", aside, strerror(errno));
     int rv = file_sync_directory(parent, errmsg);
-    if (rv == 0) rv = move_all(data_dir, aside, errmsg);
+    if (rv == 0) rv = move_all(data_dir, aside, keeps_rescue, errmsg);
     if (rv != 0) (void)old_data_put_back(aside, data_dir, errmsg);
     return rv;
 }
@@ -96,8 +97,8 @@ static bool is_inside(const char *path, const char *dir)
     return slice_take(&rest, outer) && (rest.len == 0 || rest.at[0] == '/');
 }
 
-int old_data_move(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
-                  struct errmsg *errmsg)
+static int move_aside(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
+                      bool keeps_rescue, struct errmsg *errmsg)
 {
     struct data_dir dir;
     if (is_inside(backup_dir, data_dir)) {
@@ -111,9 +112,22 @@ int old_data_move(char aside[PATH_MAX], const char *data_dir, const char *backup
     if (rv == ERR_BUSY) errmsg_set(errmsg, "%s is in use: stop its node first", data_dir);
     if (rv != 0) return rv;
     (void)mkdir(backup_dir, 0700);
-    rv = move_below(aside, data_dir, backup_dir, errmsg);
+    rv = move_below(aside, data_dir, backup_dir, keeps_rescue, errmsg);
     /* If the first folder still exists, it has a part of the data, and the error names it. */
-    if (rv != 0 && access(aside, F_OK) != 0) rv = move_below(aside, data_dir, data_dir, errmsg);
+    if (rv != 0 && access(aside, F_OK) != 0)
+        rv = move_below(aside, data_dir, data_dir, keeps_rescue, errmsg);
     data_dir_close(&dir);
     return rv;
+}
+
+int old_data_move(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
+                  struct errmsg *errmsg)
+{
+    return move_aside(aside, data_dir, backup_dir, false, errmsg);
+}
+
+int old_data_move_for_join(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
+                           struct errmsg *errmsg)
+{
+    return move_aside(aside, data_dir, backup_dir, true, errmsg);
 }

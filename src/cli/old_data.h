@@ -16,5 +16,8 @@ bool old_data_exists(const char *data_dir);
  * data_dir_lock. After an error the data is where it was. */
 int old_data_move(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
                   struct errmsg *errmsg);
+/* The same, but RESCUE stays, so that the node can send its lost messages after it has joined. */
+int old_data_move_for_join(char aside[PATH_MAX], const char *data_dir, const char *backup_dir,
+                           struct errmsg *errmsg);
 /* Undoes old_data_move. Returns 0 or ERR_IO. */
 int old_data_put_back(const char *aside, const char *data_dir, struct errmsg *errmsg);

@@ -175,14 +175,14 @@ int join_before_serving(const struct config *config, struct errmsg *errmsg)
         if (has_joined) {
             return errmsg_fail(errmsg, ERR_CONFIG,
                                "%s does not know the member that made this token. Make a token on "
-                               "another member, or move the directory away",
-                               path);
+                               "another member, or move the directory's content aside%s",
+                               path, data_dir_keep_words(path));
         }
         return errmsg_fail(
             errmsg, ERR_CONFIG,
             "%s belongs to a cluster already, and a join token needs an empty directory. "
-            "Move the directory away, or start without the token",
-            path);
+            "Start without the token, or move the directory's content aside%s",
+            path, data_dir_keep_words(path));
     }
     int rv = is_healing ? data_dir_lock(&dir, path, errmsg)
                         : data_dir_open(&dir, path, config->node.name, errmsg);

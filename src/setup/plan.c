@@ -271,9 +271,13 @@ static bool move_old_data(struct setup *setup)
     if (!args_has(setup->args, "replace") || !old_data_exists(dir)) return true;
     if (!setup_systemctl(setup, "stop livetea")) return false;
     if (!setup_step(setup, "move the data in %s aside", dir)) return true;
-    if (old_data_move(aside, dir, setup->config.backup.dir, &errmsg) != 0)
+    if (old_data_move_for_join(aside, dir, setup->config.backup.dir, &errmsg) != 0)
         return setup_fail(setup, "%s. Then run setup with a new token.", errmsg.text);
     setup_note(setup, "The old data is in %s. Delete it when you no longer need it.", aside);
+    if (data_dir_has_rescue(dir)) {
+        setup_note(setup, "RESCUE has stayed, and the node sends the messages in it. Keep the old "
+                          "data until livetea status reports that they are back.");
+    }
     return true;
 }
 

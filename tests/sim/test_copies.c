@@ -221,7 +221,8 @@ static void must_be_refused(void)
 {
     computer_start(copy);
     assert_int_equal(nodes_exit(copy->place), 3);
-    assert_non_null(strstr(copy->last_words, "livetea members remove tea-3. Then empty "));
+    assert_non_null(
+        strstr(copy->last_words, "livetea members remove tea-3. If the others have no"));
 }
 
 static void whose_messages_the_cluster_has_replaced_is_refused_until_it_rejoins(void **state)

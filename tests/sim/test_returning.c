@@ -8,8 +8,10 @@
 #include "base/file.h"
 #include "checker_files.h"
 #include "cluster/files/files_state.h"
+#include "cluster/health/quorum.h"
 #include "copy.h"
 #include "file_faults.h"
+#include "restoring.h"
 #include "store/read_all.h"
 
 enum { DAY_MS = 24 * 3600 * 1000, CHANCE_MS = 5000 /* for something that must not happen */ };
@@ -347,11 +349,12 @@ static void after_a_fork_before_the_first_event_a_node_exits_with_its_data(void 
 /* The witness has the message only in its log, and does not know that it is committed. */
 static void lose_the_last_entry(void)
 {
+    uint64_t stored = witness->applied;
     witness->is_store_stuck = true;
     nodes_write_many(nodes_leader()->place, 1, "a");
     cut_power();
     witness->is_store_stuck = false;
-    nodes_verify(witness->place, 1);
+    nodes_verify(witness->place, stored);
     go_on_from_image();
 }
 
@@ -483,6 +486,133 @@ static void a_damaged_file_is_reported_and_kept(void **state)
     assert_false(has_rescue(copy));
 }
 
+/* No stored event can show that the saved part is this chat's. */
+static void the_first_message_of_a_chat_returns_from_a_log(void **state)
+{
+    begins_empty = true;
+    begin_losing(3, 8192, false);
+    begins_empty = false;
+    lose_the_last_entry();
+    bring_back(HEALING_DONE);
+    assert_chat("+a ");
+}
+
+static void a_rescue_ends_the_report_of_the_fork(void **state)
+{
+    begin_losing(3, 8192, false);
+    say("lost");
+    go_on_without_them();
+    say("new");
+    bring_back(HEALING_DONE);
+    for (unsigned starts = 0; starts < 2; starts++) {
+        simulation_run(&cluster, CHANCE_MS);
+        assert_int_equal(witness->dir.rejoin.fork, FORK_IN_LOG);
+        assert_int_equal(witness->node->healings.of[HEALING_FORK].step, HEALING_NONE);
+        nodes_stop(witness->place);
+        nodes_start(witness->place);
+    }
+}
+
+/* ---- a RESCUE that outlives its directory ---- */
+
+/* The image of a single server takes two messages, and then meets the only other voter. */
+static void fork_beside_one_voter(unsigned others_messages)
+{
+    begin(1, 8192, 0);
+    say("hello");
+    nodes_take_image(0);
+    grow();
+    write_some(others_messages);
+    WAIT_FOR(nodes_are_level());
+    stop(2);
+    nodes_boot_image(0);
+    say("a");
+    say("b");
+    nodes_start(1);
+    witness = copy;
+    copy = &cluster.computers[1];
+    WAIT_FOR(has_rescue(witness));
+    simulation_run(&cluster, CHANCE_MS);
+}
+
+static void empty_but_keep_rescue(void)
+{
+    char path[256];
+    LOCAL_BUF(bytes, 1 << 24);
+    snprintf(path, sizeof path, "%s/RESCUE", witness->path);
+    computer_kill(witness, false);
+    assert_int_equal(file_load(path, &bytes, NULL), 0);
+    computer_empty(witness);
+    (void)file_make_directory(witness->path);
+    assert_int_equal(file_replace(path, buf_slice(&bytes)), 0);
+}
+
+static void join_with_rescue(void)
+{
+    empty_but_keep_rescue();
+    witness->joins = true;
+    operator_look(&cluster);
+    nodes_start(witness->place);
+    assert_true(operator_change(&cluster, CHANGE_ADD, witness->place, WAIT_MS));
+    assert_true(operator_change(&cluster, CHANGE_PROMOTE, witness->place, WAIT_MS));
+}
+
+static void the_advice_for_a_fork_of_two_voters_loses_nothing(void **state)
+{
+    for (unsigned others = 0; others <= 3; others += 3) {
+        char causes[QUORUM_CAUSES_MAX];
+        fork_beside_one_voter(others);
+        struct cluster_status status = nodes_status(copy->place);
+        quorum_causes(causes, &status);
+        assert_non_null(strstr(causes, "run livetea recover on tea-2"));
+        assert_null(strstr(causes, "empty"));
+        assert_non_null(strstr(witness->node->answer.note, "run livetea recover on tea-2"));
+        nodes_stop(copy->place);
+        assert_true(restore_in_place(copy));
+        nodes_start(copy->place);
+        assert_int_equal(nodes_exit(witness->place), 3);
+        assert_non_null(strstr(witness->last_words, "but keep RESCUE"));
+        join_with_rescue();
+        WAIT_FOR(!has_rescue(witness) && nodes_are_level());
+        assert_chat(others == 0 ? "hello +a +b " : "hello hello hello hello +a +b ");
+        nodes_end(NULL);
+    }
+}
+
+/* Each step of the file: as it was saved, and after the node has compared it with its own chat. */
+static void another_chat_gets_nothing_from_the_file(void **state)
+{
+    for (unsigned is_compared = 0; is_compared < 2; is_compared++) {
+        struct rescue_file file = {.parts_count = 0};
+        size_t count;
+        fork_beside_one_voter(0);
+        stop(2);
+        assert_int_equal(rescue_file_load(&file, witness->path, NULL), 0);
+        struct saved_part *part = &file.parts[0];
+        if (is_compared) {
+            shared_unref(part->events[0]);
+            memmove(part->events, part->events + 1, --part->count * sizeof(struct shared *));
+            part->fork = 1;
+            part->is_compared = true;
+        }
+        nodes_end(NULL);
+        begin(3, 8192, 0);
+        say("another");
+        witness = copy;
+        nodes_stop(copy->place);
+        assert_int_equal(rescue_file_save(&file, copy->path, NULL), 0);
+        rescue_file_close(&file);
+        nodes_start(copy->place);
+        simulation_run(&cluster, CHANCE_MS);
+        assert_chat("another ");
+        assert_int_equal(copy->node->healings.of[HEALING_RESCUE].step, HEALING_STUCK);
+        assert_true(has_rescue(copy));
+        computer_run(copy, dismiss, &count);
+        assert_false(has_rescue(copy));
+        nodes_end(NULL);
+    }
+}
+
 static void a_rescue_needs_no_finished_upgrade(void **state)
 {
     oldest_reads = DATA_FORMAT_OLDEST;
@@ -578,6 +708,10 @@ int main(void)
         cmocka_unit_test_teardown(markers_of_the_lost_part_do_not_spread, nodes_end),
         cmocka_unit_test_teardown(what_is_left_stays_and_follows_removals, nodes_end),
         cmocka_unit_test_teardown(a_damaged_file_is_reported_and_kept, nodes_end),
+        PROMISE_WITH("P1", the_first_message_of_a_chat_returns_from_a_log, NULL, nodes_end),
+        cmocka_unit_test_teardown(a_rescue_ends_the_report_of_the_fork, nodes_end),
+        PROMISE("P1", the_advice_for_a_fork_of_two_voters_loses_nothing),
+        cmocka_unit_test(another_chat_gets_nothing_from_the_file),
         PROMISE_WITH("P1", a_rescue_needs_no_finished_upgrade, NULL, nodes_end),
         PROMISE("P1", files_return_with_their_messages),
     };

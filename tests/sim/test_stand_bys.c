@@ -1,4 +1,5 @@
 /* Old disk images in a cluster of one or two voters, where a stand-by may know more than they. */
+#include "cluster/health/quorum.h"
 #include "copy.h"
 
 static void an_only_voter_ends_if_a_stand_by_has_more(void **state)
@@ -17,6 +18,13 @@ static void an_only_voter_ends_if_a_stand_by_has_more(void **state)
     nodes_boot_image(0);
     assert_int_equal(nodes_exit(0), 3);
     assert_int_equal(cluster.computers[1].applied, 2);
+    assert_non_null(strstr(copy->last_words, "run livetea recover on tea-2"));
+    assert_null(strstr(copy->last_words, "members remove"));
+    simulation_run(&cluster, 2 * HEARTBEAT_AWAY_MS);
+    char causes[QUORUM_CAUSES_MAX];
+    struct cluster_status status = nodes_status(1);
+    quorum_causes(causes, &status);
+    assert_non_null(strstr(causes, "run livetea recover on tea-2"));
 }
 
 /* After its kill, the stand-by does not remember how far the voter's log was. */

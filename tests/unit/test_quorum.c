@@ -22,6 +22,7 @@ static void situation(const char *line)
     for (size_t i = 0; i < cluster.members_count; i++) {
         struct member_status *member = &cluster.members[i];
         snprintf(member->name, sizeof member->name, "tea-%zu", i + 1);
+        member->is_self = i == 0;
         member->is_voter = line[i] != 's';
         member->state = line[i] == 'a'   ? MEMBER_AWAY
                         : line[i] == 'c' ? MEMBER_CATCHING_UP
@@ -73,10 +74,11 @@ static void any_number_of_nodes_may_fail_that_really_may(void **state)
          "tea-1 lost its data, and is being repaired. tea-2 lost its data, and is being repaired. "
          "There is 1 more problem."},
         /* another history */
-        {"vvo", true, 0,
-         "tea-3 has another history: remove it, and add it again with an empty directory."},
+        {"vvo", true, 0, "tea-3 has another history: keep its data, and read its log."},
         {"vo", false, 0,
-         "tea-2 has another history: remove it, and add it again with an empty directory."},
+         "Too few voters are left to heal tea-2. To go on with this node's history, stop it and "
+         "run livetea recover on tea-1. tea-2 has another history: keep its data, and read its "
+         "log."},
         /* a copy of a directory */
         {"vka", false, 0, "tea-2 started from a copied directory, and is waiting for other nodes."},
         {"vvvka", true, 0,

@@ -5,7 +5,9 @@ import fs from 'node:fs';
 import { describe, test } from 'node:test';
 import { Cluster } from '../../lib/cluster.mjs';
 import { request } from '../../lib/http.mjs';
+import { bootImage, takeImage } from '../../lib/images.mjs';
 import { admit, remove } from '../../lib/members.mjs';
+import { outputOf } from '../../lib/requests.mjs';
 import { enable } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
@@ -36,6 +38,42 @@ describe('a node that cannot heal yet', { concurrency: 2 }, () => {
     await until('it has waited', async () => (await node.status()).node.uptime_seconds > 2);
     for (const where of ['/lobby', '/-/sign-in', '/api/rooms/lobby/messages', '/api/rooms'])
       assert.equal((await request(node.url + where)).status, 503, where);
+  });
+
+  test('brings its messages back after a fork of two voters', limit, async t => {
+    const cluster = await start(t, { nodes: 1 });
+    const [first] = cluster.nodes;
+    await first.post('tea', 'shared');
+    await takeImage(first);
+    const second = await cluster.startNode();
+    await admit(cluster, second);
+    await second.post('tea', 'only on tea-2');
+    await cluster.level();
+    await Promise.all([first.kill(), second.kill()]);
+    bootImage(first);
+    await (await first.ready()).post('tea', 'only on tea-1');
+    second.start();
+    await until(
+      'it has saved its message, and the status names the way out',
+      async () =>
+        fs.existsSync(`${first.dataDir}/RESCUE`) &&
+        /run livetea recover on tea-2/.test((await second.status()).cluster.sentence),
+    );
+
+    await second.stop();
+    await outputOf(cluster.cli(['recover', '--data-dir', second.dataDir, '--yes']));
+    second.start();
+    assert.equal(await first.end(), 3);
+    assert.match(first.logTail(1), /content aside, but keep RESCUE there/);
+    for (const name of fs.readdirSync(first.dataDir).filter(one => one !== 'RESCUE'))
+      fs.rmSync(`${first.dataDir}/${name}`, { recursive: true });
+    await second.ready();
+    const token = await outputOf(cluster.cli(['members', 'invite']));
+    first.start(['--cluster-join-token', token]);
+    assert.deepEqual(
+      (await second.events({ upTo: 3 })).map(event => event.text),
+      ['shared', 'only on tea-2', 'only on tea-1'],
+    );
   });
 
   test('does not advise emptying the only nodes that have the history', limit, async t => {

@@ -86,7 +86,7 @@ tests:
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: critical, job: tea, instance: a, peer: tea-2}
-            exp_annotations: {summary: 'tea-2 has another history than a: replace it'}
+            exp_annotations: {summary: 'tea-2 has another history than a: keep its data'}
 
   - name: a peer is far behind, and another at the limit
     interval: 15s

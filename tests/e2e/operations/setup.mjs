@@ -255,10 +255,11 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await assertFails(`--join ${token} --listen 0.0.0.0:4000`, /must be a loopback address/, { on: two });
     await two.must("printf '{\\n\\tadmin off\\n}\\n' >/etc/caddy/Caddyfile; systemctl start caddy");
     // A signal comes when the token is spent, and the old data is about to move.
-    await two.must('install -d -m 700 /var/lib/livetea; touch /var/lib/livetea/{VERSION,raft}');
+    await two.must('install -d -m 700 /var/lib/livetea; touch /var/lib/livetea/{VERSION,raft,RESCUE}');
     await two.must('mkdir bin; cat >bin/systemctl; chmod +x bin/systemctl',
       { input: '#!/bin/sh\n[ "$*" != "stop livetea" ] || kill $PPID\nexec /usr/bin/systemctl "$@"\n' });
-    assert.match(await two.must(`PATH=$PWD/bin:$PATH livetea setup --join ${token} --replace || echo "code $?"`), /The old data is in .*code 143/s);
+    assert.match(await two.must(`PATH=$PWD/bin:$PATH livetea setup --join ${token} --replace || echo "code $?"`), /The old data is in .*RESCUE has stayed.*code 143/s);
+    await two.must('test ! -e /var/lib/livetea/raft && rm /var/lib/livetea/RESCUE');
     await two.must(drop('7000'));
     await assertFails(`--join ${token} --timeout 5s`, /no vote yet\. All members must reach it at 10\.0\.0\.12:7000: open that port/, { on: two });
     await two.must('nft flush ruleset');
