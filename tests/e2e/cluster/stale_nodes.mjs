@@ -44,7 +44,8 @@ test('commands and the page name a silent voter, until a stand-by replaces it', 
   const [, ...lines] = await until('the status has two commands', async () =>
     /run livetea (.* tea-3), then livetea (.*?)\./.exec((await node.status()).cluster.sentence),
   );
-  for (const line of lines) await run(line);
+  assert.match(await run(lines[0]), /tea-3 may not know of its removal.*Switch it off/);
+  await run(lines[1]);
   await votersAre(cluster, 'tea-1 tea-2 tea-4');
   assert.doesNotMatch(await run('accounts activate ola'), /tea-3/);
 });
