@@ -3293,7 +3293,7 @@ components:
               type: string
               format: date-time
               nullable: true
-              description: While it waits after a boot, a move or a copy, the time of its newest data
+              description: While its disk may be old, the time of its newest data
             joining:
               type: string
               nullable: true

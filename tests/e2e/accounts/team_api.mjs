@@ -316,7 +316,7 @@ describe('three nodes', () => {
     assert.equal((await must(behind, 'GET /api/me', token)).login, 'kari');
   });
 
-  test('a node without a majority serves the sessions that it knows, and after a restart needs go-on', limit, async () => {
+  test('a node without a majority serves known sessions, after a restart by go-on', limit, async () => {
     await cluster.ready();
     const [node, ...others] = nodes, guest = await new Guest(node).signIn('kari');
     for (const other of others) await other.kill();

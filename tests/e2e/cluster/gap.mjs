@@ -92,7 +92,7 @@ test('a node with a gap serves the manual only to a session that it knows', { ti
   await until('it knows of its gap', async () => /This node is catching up/.test((await get('/lobby')).text));
   assert.equal((await get('/-/help/troubleshooting')).status, 503, 'the session may have ended');
   await goOn(three);
-  await until('it serves the manual', async () => (await get('/-/help/troubleshooting')).status === 200);
+  await until('it serves', async () => (await get('/-/help/troubleshooting')).status === 200);
   assert.equal((await request(`${three.url}/-/help/troubleshooting`)).status, 503);
 });
 
