@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "cluster/node_state.h"
-#include "cluster/raft/log_check.h"
+#include "cluster/raft/log_replay.h"
 #include "store/read_all.h"
 
 enum {
@@ -22,7 +22,6 @@ struct reading {
     struct saved_part part;
     struct event_meta meta;
     struct chat chat; /* a copy, for the entries of the log */
-    uint64_t index;   /* of the entry that is being applied */
     uint64_t last;    /* index of the last entry that has made an event; 0: none */
 };
 
@@ -54,43 +53,30 @@ static int read_store(struct reading *reading, struct event_store *store, uint64
     return rv;
 }
 
-static void apply_command(void *owner, const struct command *command)
+static void keep_replayed(void *owner, const struct event *event, struct shared *bytes)
 {
     struct reading *reading = owner;
-    struct event event = {.number = 0};
-    if (chat_apply(&reading->chat, command, reading->index, &event) != CHAT_APPLIED) return;
-    struct shared *bytes = event_encode(&event);
-    chat_remember(&reading->chat, &event, bytes);
     saved_part_add(&reading->part, bytes);
-    reading->last = reading->index;
+    reading->last = event->index;
 }
 
-/* The entries after a manifest continue from its events, which this node may lack. */
-static int apply_entry(void *owner, uint64_t index, struct slice bytes)
-{
-    struct reading *reading = owner;
-    struct manifest base;
-    if (manifest_decode(&base, bytes, NULL) == 0 && base.number > reading->chat.number)
-        return ERR_CLOSED;
-    reading->index = index;
-    (void)batch_read(bytes, apply_command, reading, NULL);
-    return 0;
-}
-
-/* Applies the entries that the store lacks, as `livetea recover` does. */
+/* Applies the entries that the store lacks to a copy of the chat. */
 static int read_log(struct reading *reading, const struct node *node, struct event_store *store,
                     struct errmsg *errmsg)
 {
     char path[PATH_SIZE];
-    uint64_t last;
     const struct chat *own = node->options.chat;
+    struct log_replay replay = {.chat = &reading->chat,
+                                .index = reading->meta.index,
+                                .on_event = keep_replayed,
+                                .owner = reading,
+                                .errmsg = errmsg};
     snprintf(path, sizeof path, "%s/raft", node_data_path(node));
     chat_init(&reading->chat, &own->limits);
     dedup_close(&reading->chat.window);
     dedup_init(&reading->chat.window, own->window.events_max);
     int rv = event_store_restore(store, &reading->chat, errmsg);
-    if (rv == 0)
-        rv = log_check_entries(path, reading->meta.index, apply_entry, reading, &last, errmsg);
+    if (rv == 0) rv = log_replay(&replay, path);
     chat_close(&reading->chat);
     return rv == ERR_CLOSED || rv == ERR_NOT_FOUND ? 0 : rv;
 }

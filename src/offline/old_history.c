@@ -4,12 +4,12 @@
 #include <limits.h>
 #include <stdio.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "base/interrupt.h"
 #include "base/mem.h"
 #include "cluster/raft/log_check.h"
 #include "cluster/raft/log_replay.h"
+#include "store/data_dir.h"
 #include "store/lmdb_file.h"
 #include "store/read_all.h"
 
@@ -105,13 +105,11 @@ static int read_log_end(const struct old_history *old, struct reading *reading,
 int old_history_read(struct old_history *old, uint64_t after, old_event_fn on_event, void *owner,
                      struct errmsg *errmsg)
 {
-    char rescue[PATH_MAX];
     struct errmsg later;
     struct reading reading = {after, on_event, owner};
     int damage = read_store(old, &reading, errmsg);
     int rv = read_log_end(old, &reading, damage == 0 ? errmsg : &later);
     if (damage != 0 || rv != 0) return damage != 0 ? damage : rv;
-    snprintf(rescue, sizeof rescue, "%s/RESCUE", old->dir);
-    if (access(rescue, F_OK) != 0) return 0;
+    if (!data_dir_has_rescue(old->dir)) return 0;
     return errmsg_fail(errmsg, ERR_DATA, "its file RESCUE has changes that the history lacks");
 }
