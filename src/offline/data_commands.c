@@ -221,6 +221,7 @@ void data_tell_start(const struct cli *cli, const char *data_dir, const char *no
 void data_tell_others(const struct cli *cli, const char *data_dir)
 {
     fprintf(cli->out, "Then add each other node with a token from `livetea members invite`%s\n",
-            data_is_service_dir(data_dir) ? ":\n    livetea setup --join TOKEN --replace"
-                                          : ", and an empty directory.");
+            data_is_service_dir(data_dir)
+                ? ":\n    livetea setup --join TOKEN --replace"
+                : ".\nFirst move its old data aside, apart from a file RESCUE.");
 }

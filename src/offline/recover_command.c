@@ -454,8 +454,9 @@ const struct cli_command recover_command = {
         "The command first repairs a damaged history, without asking. Then it explains what may\n"
         "be lost, and asks before it starts the new cluster. It lists the uploaded files that\n"
         "the survivor lacks; --files takes them from a backup.\n\n"
-        "Never start the other members again with their old data. Empty their directories, and\n"
-        "add them as new members.\n"
+        "Never start the other members again with their old data. Move that data aside, apart "
+        "from\n"
+        "a file RESCUE, and add them as new members.\n"
         "Exit: 0 done, 1 failed or refused, 2 invalid option, 3 the history cannot be used.",
     COMMAND_OPTIONS(recover_options),
     .run = run_recover};
