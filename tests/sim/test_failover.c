@@ -279,13 +279,18 @@ static void a_leader_that_stops_passes_over_a_frozen_node(void **state)
 
 enum { OUTAGE_MS = 15000 };
 
-/* Call it when the faults that began OUTAGE_MS ago are mended. */
+/* Call it when the faults that began OUTAGE_MS ago are mended. It starts killed nodes only after
+ * the others have connected again. Otherwise the leader might hand over to a node that reaches more
+ * members, and the nodes would report that change. */
 static void assert_whole_pause_is_reported(void)
 {
     uint64_t since_ms = cluster.schedule.now_ms - OUTAGE_MS;
     nodes_write_many(other, 1, "after the outage");
     uint64_t took_ms = cluster.schedule.now_ms - since_ms;
     simulation_run(&cluster, 3 * (uint64_t)ELECTION_MS);
+    for (unsigned i = 0; i < cluster.count; i++)
+        if (!at(i)->process.is_running) nodes_start(i);
+    simulation_run(&cluster, ELECTION_MS);
     for (unsigned i = 0; i < cluster.count; i++) {
         uint32_t reported_ms = nodes_status(i).failover.written_ms;
         assert_in_range(reported_ms, took_ms - took_ms / 20, took_ms + took_ms / 20);
@@ -301,7 +306,6 @@ static void a_pause_counts_from_the_loss_of_the_quorum(void **state)
     cut(old, other, true);
     simulation_run(&cluster, OUTAGE_MS);
     cut(old, other, false);
-    nodes_start(one);
     assert_whole_pause_is_reported();
 }
 
