@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -133,8 +134,16 @@ static void compare_parts(struct node *node)
     }
 }
 
+static int by_number(const void *left, const void *right)
+{
+    const struct leftover *a = left, *b = right;
+    return (a->event.number > b->event.number) - (a->event.number < b->event.number);
+}
+
 static void finish_part(struct rescuing *rescuing)
 {
+    if (rescuing->left.count > 0) /* the planner has left them in the order of its passes */
+        qsort(rescuing->left.all, rescuing->left.count, sizeof *rescuing->left.all, by_number);
     for (size_t i = 0; i < rescuing->left.count; i++)
         leftovers_add(&rescuing->file.left, rescuing->left.all[i]);
     rescuing->left.count = 0;
@@ -301,7 +310,7 @@ static void report(struct node *node)
     const struct rescue_file *file = &rescuing->file;
     if (rescuing->flaw != NULL) {
         node_healing(node, HEALING_RESCUE, HEALING_STUCK,
-                     "%s/RESCUE %s. To delete it, run livetea rescue --dismiss on %s.",
+                     "%s/RESCUE %s. Keep a copy. To delete it, run livetea rescue --dismiss on %s.",
                      node_data_path(node), rescuing->flaw, node->options.name);
     } else if (rescuing->planner != NULL) {
         node_healing(node, HEALING_RESCUE, HEALING_REPAIRS,

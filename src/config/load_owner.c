@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/platform.h"
 #include "config/load.h"
 
 #define SERVICE_DIR "/var/lib/livetea"
@@ -33,8 +34,9 @@ static void find_owner(char dir[CONFIG_PATH_MAX + 1], const struct load *load, c
     struct load probe = {.config = config, .errors = &ignored, .warnings = &ignored, .last = -1};
     config->input = load->config->input;
     load_file(&probe, path, false);
-    bool has_service = strcmp(path, CONFIG_DEFAULT_FILE) == 0 &&
-                       (access(SERVICE_DIR "/VERSION", F_OK) == 0 || errno == EACCES);
+    bool has_service =
+        strcmp(path, CONFIG_DEFAULT_FILE) == 0 &&
+        (access(SERVICE_DIR "/VERSION", F_OK) == 0 || (errno == EACCES && platform_has_service()));
     if (config->node.data_dir[0] != '\0')
         memcpy(dir, config->node.data_dir, sizeof config->node.data_dir);
     else if (!is_named && (has_service || probe.is_from_setup))

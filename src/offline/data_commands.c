@@ -218,10 +218,12 @@ void data_tell_start(const struct cli *cli, const char *data_dir, const char *no
           cli->out);
 }
 
-void data_tell_others(const struct cli *cli, const char *data_dir)
+void data_tell_others(const struct cli *cli, const char *data_dir, bool keeps_rescue)
 {
-    fprintf(cli->out, "Then add each other node with a token from `livetea members invite`%s\n",
-            data_is_service_dir(data_dir)
-                ? ":\n    livetea setup --join TOKEN --replace"
-                : ".\nFirst move its old data aside, apart from a file RESCUE.");
+    fputs("Then add each other node with a token from `livetea members invite`", cli->out);
+    if (data_is_service_dir(data_dir))
+        fputs(":\n    livetea setup --join TOKEN --replace\n", cli->out);
+    else
+        fprintf(cli->out, ".\nFirst move its old data aside%s.\n",
+                keeps_rescue ? ", apart from a file RESCUE" : "");
 }

@@ -74,5 +74,5 @@ bool data_may_admit_guests(const struct cli *cli, const struct accounts *account
 void data_warn_of_guests(const struct args *args);
 /* Explains how to start a node with the directory that restore, import or recover has made. */
 void data_tell_start(const struct cli *cli, const char *data_dir, const char *node);
-/* Explains how the chat gets its other nodes back. */
-void data_tell_others(const struct cli *cli, const char *data_dir);
+/* Explains how the chat gets its other nodes back. After a restore, their RESCUE could undo it. */
+void data_tell_others(const struct cli *cli, const char *data_dir, bool keeps_rescue);

@@ -124,6 +124,42 @@ static void add_neighbour(struct search *search, struct neighbour neighbour)
     search->neighbours[search->count++] = neighbour;
 }
 
+/* The backup and the old data are usually in the same folder, which is then listed twice. */
+static bool is_listed(const struct search *search, const char *path)
+{
+    const char *aside = search->asked->aside;
+    for (size_t i = 0; i < search->count; i++)
+        if (file_identity(search->neighbours[i].path) == file_identity(path)) return true;
+    return aside != NULL && file_identity(aside) == file_identity(path);
+}
+
+/* Most folders are older than the backup, so one that does not continue it is not worth a line. */
+static int on_folder(void *owner, const char *name)
+{
+    struct search *search = owner;
+    char path[PATH_MAX];
+    struct stat folder;
+    struct errmsg ignored;
+    snprintf(path, sizeof path, "%.*s%s", (int)search->folder.len, search->folder.at, name);
+    if (!data_dir_is_old_copy(name) || stat(path, &folder) != 0 || !S_ISDIR(folder.st_mode) ||
+        is_listed(search, path) || !has_trusted_owner(search, path, &folder))
+        return 0;
+    struct neighbour one = {.path = mem_string(path, strlen(path))};
+    if (old_history_open(&one.old, one.path, &ignored) == 0 &&
+        one.old.meta.number >= search->head->number &&
+        find_fork(search, &one.old) == search->head->number &&
+        !is_foreign(search, search->head->number)) {
+        one.number = one.old.meta.number;
+        one.at_ms = one.old.meta.at_ms;
+        one.digest = one.old.meta.digest;
+        add_neighbour(search, one);
+        return 0;
+    }
+    old_history_close(&one.old);
+    mem_free(one.path);
+    return 0;
+}
+
 static int on_file(void *owner, const char *name)
 {
     struct search *search = owner;
@@ -131,6 +167,7 @@ static int on_file(void *owner, const char *name)
     char path[PATH_MAX];
     struct stat file;
     struct backup_head head;
+    if (data_dir_is_old_copy(name)) (void)on_folder(search, name);
     snprintf(path, sizeof path, "%.*s%s", (int)search->folder.len, search->folder.at, name);
     if (stat(path, &file) != 0 || !S_ISREG(file.st_mode)) return 0;
     if (backup_load_head(&head, path) != 0) {
@@ -147,33 +184,6 @@ static int on_file(void *owner, const char *name)
                                              .number = head.number,
                                              .at_ms = head.at_ms,
                                              .digest = head.digest});
-    return 0;
-}
-
-/* Most folders are older than the backup, so one that does not continue it is not worth a line. */
-static int on_folder(void *owner, const char *name)
-{
-    struct search *search = owner;
-    char path[PATH_MAX];
-    struct stat folder;
-    struct errmsg ignored;
-    snprintf(path, sizeof path, "%.*s%s", (int)search->folder.len, search->folder.at, name);
-    if (!data_dir_is_old_copy(name) || strcmp(path, search->asked->aside) == 0 ||
-        stat(path, &folder) != 0 || !has_trusted_owner(search, path, &folder))
-        return 0;
-    struct neighbour one = {.path = mem_string(path, strlen(path))};
-    if (old_history_open(&one.old, one.path, &ignored) == 0 &&
-        one.old.meta.number >= search->head->number &&
-        find_fork(search, &one.old) == search->head->number &&
-        !is_foreign(search, search->head->number)) {
-        one.number = one.old.meta.number;
-        one.at_ms = one.old.meta.at_ms;
-        one.digest = one.old.meta.digest;
-        add_neighbour(search, one);
-        return 0;
-    }
-    old_history_close(&one.old);
-    mem_free(one.path);
     return 0;
 }
 

@@ -2,7 +2,7 @@
  *
  * - The data that `--replace` has just moved aside. It was in force until now, so it counts even if
  *   it has forked from the backup's history, as after an earlier restore.
- * - The folders that earlier restores have left beside that data.
+ * - The folders that earlier restores have left beside that data, or beside the backup.
  * - The backups in the restored one's folder. Every file with a backup's head counts, whatever its
  *   name.
  *

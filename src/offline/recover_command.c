@@ -418,7 +418,7 @@ static int recover_dir(struct recover *recover, bool yes)
     bool has_accounts = accounts_enabled(recover->chat.accounts);
     if (has_accounts) fputs(DATA_SIGN_IN_AGAIN, cli->out);
     data_tell_start(cli, recover->dir.path, recover->dir.node);
-    if (!recover->is_single) data_tell_others(cli, recover->dir.path);
+    if (!recover->is_single) data_tell_others(cli, recover->dir.path, true);
     if (has_accounts) data_warn_of_deletions(recover->args);
     if (data_may_admit_guests(cli, recover->chat.accounts, false))
         data_warn_of_guests(recover->args);

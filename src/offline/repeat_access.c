@@ -135,6 +135,12 @@ static int apply(struct repeating *repeating, struct command *command, int64_t a
     return rv;
 }
 
+static bool sets_secret(enum event_kind kind)
+{
+    return kind == EVENT_PASSWORD_SET || kind == EVENT_IDENTITY_LINKED ||
+           kind == EVENT_FACTOR_SET || kind == EVENT_EMAIL_SET;
+}
+
 static int repeat_planned(struct repeating *repeating)
 {
     const struct later_history *later = repeating->later;
@@ -148,6 +154,7 @@ static int repeat_planned(struct repeating *repeating)
         rv = plan_next(repeating, rescue, &step, &result);
         if (rv != 0 || result != RESCUE_SEND) continue;
         rv = apply(repeating, &step.command, step.event->at_ms, &rejection);
+        repeating->has_secret |= sets_secret(step.command.kind);
         if (rejection != CHAT_ACCEPTED) rescue_refuse(rescue, rejection);
     }
     rescue_free(rescue);
@@ -171,7 +178,8 @@ static int repeat_taken_back(struct repeating *repeating, const struct event *ev
 {
     const struct account *person =
         accounts_find(fresh_dir_chat(repeating->dir)->accounts, &event->account);
-    if (!account_is_person(person) || !narrows(event, person) || repeating_has(repeating, event))
+    if (!account_is_person(person) || person->is_erased || !narrows(event, person) ||
+        repeating_has(repeating, event))
         return 0;
     bool is_role = event->kind != EVENT_ACCOUNT_DEACTIVATED;
     struct command away = repeating_command(event);

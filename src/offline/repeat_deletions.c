@@ -20,7 +20,8 @@ static bool is_single_removal(enum event_kind kind)
 
 bool repeat_deletions_needs(const struct event *event, uint64_t fork)
 {
-    if (is_single_removal(event->kind)) return event->about <= fork;
+    if (is_single_removal(event->kind) || event->kind == EVENT_MESSAGE_EDITED)
+        return event->about <= fork;
     return event->kind == EVENT_SETTINGS_NAMED ||
            (is_deletion_kind(event->kind) && event->kind != EVENT_MESSAGES_EXPIRED);
 }
@@ -31,14 +32,19 @@ static struct room_state state_of(const struct chat *chat, struct slice key)
     return room_state_read(shared_slice_or_empty(room == NULL ? NULL : room->state));
 }
 
-/* Does the later event still count, and is it about a room of the backup, or about none? */
-static bool is_in_force(const struct repeating *repeating, const struct lost_part *part,
-                        const struct lost_event *lost)
+/* Is the later event about a room of the backup or about none, and not repeated yet? */
+static bool is_open(const struct repeating *repeating, const struct lost_event *lost)
 {
     const struct chat_room *room = chat_find_room(fresh_dir_chat(repeating->dir), lost->event.room);
     bool has_room = lost->birth == 0 && room != NULL && !room->is_deleted;
-    return (has_room || is_roomless_kind(lost->event.kind)) && lost_part_ends_with(part, lost) &&
+    return (has_room || is_roomless_kind(lost->event.kind)) &&
            !repeating_has(repeating, &lost->event);
+}
+
+static bool is_in_force(const struct repeating *repeating, const struct lost_part *part,
+                        const struct lost_event *lost)
+{
+    return lost_part_ends_with(part, lost) && is_open(repeating, lost);
 }
 
 /* ---- removing ---- */
@@ -170,7 +176,8 @@ static bool is_retention(enum event_kind kind)
     return kind == EVENT_RETENTION_SET || kind == EVENT_ROOM_RETENTION_SET;
 }
 
-/* Under the backup's shorter time, the node would delete at its start what the team has kept. */
+/* Under the backup's shorter time, the node would delete at its start what the team has kept. The
+ * longest time counts, because the last one may be the mistake that the restore undoes. */
 static int repeat_longer_times(struct repeating *repeating, const struct lost_part *part,
                                enum event_kind kind)
 {
@@ -180,7 +187,7 @@ static int repeat_longer_times(struct repeating *repeating, const struct lost_pa
         const struct event *event = &part->events[i].event;
         uint32_t later_s, of_chat = kind == EVENT_RETENTION_SET ? 0 : chat->deletions.retention_s;
         if (event->kind != kind || !retention_read(&later_s, event->body) ||
-            !is_in_force(repeating, part, &part->events[i]))
+            !is_open(repeating, &part->events[i]))
             continue;
         later_s = retention_in(later_s, of_chat);
         if (later_s <=
@@ -272,27 +279,55 @@ static void add_settings(struct buf *out, struct slice names)
     }
 }
 
-void repeat_deletions_print_rest(const struct repeating *repeating)
+static void add_edit(struct unrepeated *rest, const struct event *edit)
+{
+    struct target message = {.about = edit->about};
+    rest->edited_count += targets_last(&rest->edited, message) == 0;
+    targets_set(&rest->edited, message, edit->number);
+}
+
+void unrepeated_add(struct unrepeated *rest, const struct repeating *repeating)
 {
     struct lost_part part;
-    FILE *out = repeating->cli->out;
-    LOCAL_BUF(commands, COMMANDS_MAX);
-    LOCAL_BUF(settings, COMMANDS_MAX);
+    rest->commands.max = rest->settings.max = COMMANDS_MAX;
     lost_part_init(&part, repeating->later->events, repeating->later->count);
     for (size_t i = 0; i < part.count; i++) {
         const struct lost_event *lost = &part.events[i];
         const struct event *event = &lost->event;
-        if (event->kind == EVENT_SETTINGS_NAMED && !repeating_has(repeating, event))
-            add_settings(&settings, event->body);
-        if (is_deletion_kind(event->kind) && !lost->is_void && is_in_force(repeating, &part, lost))
-            add_command(&commands, repeating, event);
+        LOCAL_BUF(line, COMMANDS_MAX);
+        if (lost->is_void || !is_open(repeating, lost)) continue;
+        if (event->kind == EVENT_SETTINGS_NAMED) add_settings(&rest->settings, event->body);
+        if (event->kind == EVENT_MESSAGE_EDITED) add_edit(rest, event);
+        if (is_deletion_kind(event->kind) && lost_part_ends_with(&part, lost))
+            add_command(&line, repeating, event);
+        if (line.len > 0 &&
+            (rest->commands.len == 0 ||
+             memmem(rest->commands.at, rest->commands.len, line.at, line.len) == NULL))
+            buf_add(&rest->commands, buf_slice(&line));
     }
     lost_part_close(&part);
-    if (commands.len > 0) {
-        fprintf(out, "It does not repeat these. Run those that you still want, after the start:\n");
-        fprintf(out, "%.*s", (int)commands.len, commands.at);
+}
+
+void unrepeated_print(const struct unrepeated *rest, FILE *out)
+{
+    char count[GROUPED_SIZE];
+    if (rest->commands.len > 0) {
+        fputs(
+            "The restore does not repeat these. Run those that you still want, after the start:\n",
+            out);
+        fwrite(rest->commands.at, 1, rest->commands.len, out);
     }
-    if (settings.len > 0)
-        fprintf(out, "Later changes of these shared settings are undone:%.*s\n", (int)settings.len,
-                settings.at);
+    if (rest->settings.len > 0)
+        fprintf(out, "Later changes of these shared settings are undone:%.*s\n",
+                (int)rest->settings.len, rest->settings.at);
+    if (rest->edited_count > 0)
+        fprintf(out, "Messages that have their text from before a later edit: %s\n",
+                progress_grouped(count, rest->edited_count));
+}
+
+void unrepeated_close(struct unrepeated *rest)
+{
+    buf_close(&rest->commands);
+    buf_close(&rest->settings);
+    targets_close(&rest->edited);
 }

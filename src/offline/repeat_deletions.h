@@ -5,6 +5,7 @@
  * the reason for the restore, so it only prints the command for that. One thread.
  */
 #pragma once
+#include "chat/rescue/overruling.h"
 #include "offline/repeating.h"
 
 /* Do the next functions need this later event? */
@@ -13,5 +14,14 @@ bool repeat_deletions_needs(const struct event *event, uint64_t fork);
 /* Call it after repeat_access, which erases people. Returns 0, or an error of the store. */
 int repeat_deletions(struct repeating *repeating, bool keeps_messages);
 
-/* Prints the commands for the deletions that are not repeated, and names the lost settings. */
-void repeat_deletions_print_rest(const struct repeating *repeating);
+struct unrepeated {      /* of all later histories; begins as zeros */
+    struct buf commands; /* a line for each deletion */
+    struct buf settings; /* their names, each after a blank */
+    struct targets edited;
+    uint64_t edited_count;
+};
+
+/* Adds what the restore does not repeat from this later history. */
+void unrepeated_add(struct unrepeated *rest, const struct repeating *repeating);
+void unrepeated_print(const struct unrepeated *rest, FILE *out);
+void unrepeated_close(struct unrepeated *rest);

@@ -46,6 +46,10 @@ void repeating_end(const struct repeating *repeating)
     fputs(repeating->lines == 0 ? "It has nothing that the restore repeats.\n"
                                 : "To leave those out, restore again with --as-it-was.\n",
           out);
+    if (repeating->has_secret)
+        fputs("If a thief has chosen a password, second factor or address above, run after the "
+              "start:\n    livetea accounts reset LOGIN --factor\n",
+              out);
     if (repeating->removed > 0)
         fputs("To get only the removed messages back, restore again with --keep-messages.\n", out);
 }

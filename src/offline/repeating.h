@@ -11,6 +11,7 @@ struct repeating {
     struct event_store *store; /* of `dir`; it lacks the events since the last repeating_flush */
     size_t lines;              /* that were printed */
     uint64_t removed;          /* messages, descriptions and reactions */
+    bool has_secret;           /* a later password, second factor or address was repeated */
     struct errmsg *errmsg;
 };
 

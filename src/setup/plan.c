@@ -275,7 +275,8 @@ static bool move_old_data(struct setup *setup)
         return setup_fail(setup, "%s. Then run setup with a new token.", errmsg.text);
     setup_note(setup, "The old data is in %s. Delete it when you no longer need it.", aside);
     if (data_dir_has_rescue(dir)) {
-        setup_note(setup, "RESCUE has stayed, and the node sends the messages in it. Keep the old "
+        setup_note(setup, "RESCUE has stayed, and the node sends those of its messages that "
+                          "continue this chat. Keep the old "
                           "data until livetea status reports that they are back.");
     }
     return true;

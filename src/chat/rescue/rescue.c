@@ -30,7 +30,7 @@ struct rescue {
 };
 
 static const char *const reasons[] = {
-    [VERDICT_LIST] = "It gives access or deletes in bulk. Repeat it if you still want it.",
+    [VERDICT_LIST] = "A rescue leaves such a change to you. Repeat it if you still want it.",
     [VERDICT_CHANGED] = "Somebody has changed this since.",
     [VERDICT_NO_ACCOUNT] = "The chat lacks this account.",
     [VERDICT_ERASED] = "Its sender's account is erased.",
@@ -304,9 +304,8 @@ static bool is_put_off(const struct rescue *rescue, const struct lost_event *los
 {
     if (rescue_way_of(&lost->event) != RESCUE_FIRST) return false;
     if (verdict == VERDICT_NO_ROOM || verdict == VERDICT_DELETED) return true;
-    if (rescue->pass == PASS_REST) return false;
-    return verdict == VERDICT_NO_ACCOUNT || /* so that it is listed in its order */
-           (verdict == VERDICT_DONE && (lost->is_undone || !is_roomless_kind(lost->event.kind)));
+    return verdict == VERDICT_DONE && rescue->pass != PASS_REST &&
+           (lost->is_undone || !is_roomless_kind(lost->event.kind));
 }
 
 /* Finds the next event that needs a verdict. Returns false if there is none. */
@@ -376,5 +375,11 @@ enum rescue_result rescue_next(struct rescue *rescue, const struct rescue_presen
 
 void rescue_refuse(struct rescue *rescue, enum chat_rejection rejection)
 {
-    rescue->refusal = chat_rejection_message(rejection);
+    /* The messages of these two are meant for a sender, and would mislead here. */
+    if (rejection == CHAT_UPLOAD_GONE)
+        rescue->refusal = "This node lacks its file. Old data that was moved aside may have it.";
+    else if (rejection == CHAT_NAME_TAKEN)
+        rescue->refusal = reasons[VERDICT_NO_ACCOUNT];
+    else
+        rescue->refusal = chat_rejection_message(rejection);
 }

@@ -9,6 +9,7 @@
 #include "cluster/node.h"
 #include "pages/audit_sentence.h"
 #include "pages/phrase.h"
+#include "store/file_store.h"
 
 enum { WORDS_MAX = 16 * 1024 };
 
@@ -169,6 +170,17 @@ static void add_schedule(struct buf *out, const struct scheduled *schedule)
         if ((schedule->days & 1u << day) != 0) buf_printf(out, " %s", day_names[day]);
 }
 
+/* A file's name on disk begins with its id (store/file_store.h). */
+static void add_files(struct buf *out, struct slice files)
+{
+    for (struct file_info file; file_list_next(&files, &file);) {
+        buf_printf(out, ", with the file %.*s (files/%02zx/", (int)file.name.len, file.name.at,
+                   file_bucket(&file.id));
+        buf_add_hex(out, file.id.bytes, sizeof file.id.bytes);
+        buf_add(out, slice_of(".*)"));
+    }
+}
+
 /* For the kinds that the audit log does not have. */
 static void add_plain_sentence(struct buf *out, const struct act *act)
 {
@@ -187,9 +199,7 @@ static void add_plain_sentence(struct buf *out, const struct act *act)
     if (act->room.len > 0) buf_printf(out, " in %.*s", (int)act->room.len, act->room.at);
     if (event->kind == EVENT_SCHEDULE_SET && !event->is_erased)
         add_schedule(out, &act->body.schedule);
-    struct slice files = event->files;
-    for (struct file_info file; is_message(event) && file_list_next(&files, &file);)
-        buf_printf(out, ", with the file %.*s", (int)file.name.len, file.name.at);
+    if (is_message(event)) add_files(out, event->files);
 }
 
 /* Returns what the event sets, unless that is secret or in the sentence already. */

@@ -57,6 +57,7 @@ function oneNode() {
     await engine.type('docker compose exec tea-1 livetea backup chat.bak --force');
     await bots('remove alarm');
     assert.match(await engine.type(block('Restore', 1)), /remove the bot alarm/);
+    await engine.type(block('Restore', 2));
     await hasMessageAndFile('tea-1');
   });
 

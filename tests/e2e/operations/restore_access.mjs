@@ -106,10 +106,12 @@ before(async () => {
   await say('ola', 'lobby', 'by ola');
   await say('per', 'lobby', 'by per');
   await say('kari', 'old', 'in old');
+  const edited = await say('kari', 'lobby', 'before an edit');
   await cli('retention', '30d', '--room', secret, '--yes');
   await cli('backup', saved('first'));
 
   await cli('purge', 'ola', '--yes');
+  await cli('accounts', 'role', 'ola', 'guest');
   await cli('accounts', 'deactivate', 'ola');
   await cli('accounts', 'erase', 'ola');
   await cli('bots', 'remove', 'alarm');
@@ -123,9 +125,11 @@ before(async () => {
   await cli('remove', 'lobby', `${number}`);
   await cli('delete-room', 'old', '--yes');
   await cli('delete-room', 'binned', '--bin', '--yes');
+  await must(node, `PATCH /api/rooms/lobby/messages/${edited.number}`, kari, { text: 'edited' });
   await cli('purge', 'per', '--yes');
   await cli('retention', '90d', '--yes');
   await cli('retention', 'forever', '--room', secret, '--yes');
+  await cli('retention', '1d', '--room', secret, '--yes');
   await cli('config', 'set', 'files.max_size', '5MB');
   await until('the purges have ended', async () => (await textsLeft()).length === 0);
   await cli('backup', saved('third'));
@@ -137,6 +141,7 @@ before(async () => {
 after(() => cluster.down());
 
 const revocations = [
+  'remove ola from #lobby',
   'erase ola',
   'remove the bot alarm',
   'remove per from Plans',
@@ -162,8 +167,11 @@ test(
       'livetea delete-room --bin binned',
       'livetea purge per',
       'livetea retention 90d',
+      `livetea retention 1d --room '${secret}'`,
     ]);
     assert.match(out, /shared settings are undone: files\.max_size\n/);
+    assert.match(out, /before a later edit: 1\n/);
+    assert.match(out, /If a thief .*\n {4}livetea accounts reset LOGIN --factor\n/);
     const [, last] = /up to event (\d+)/.exec(out);
     assert.match(err, new RegExp(`^livetea restore: what was .* after event ${last} is back`));
     const lisa = await signIn(node, 'lisa', newPassword);
@@ -175,7 +183,8 @@ test(
     fs.writeFileSync(saved('export'), `${(await cli('export', '-')).trimEnd()}\n`);
     await outputOf(run(['import', saved('export'), '--data-dir', saved('imported')]));
 
-    for (const command of commands) await cli(...command.split(' ').slice(1), '--yes');
+    for (const command of commands)
+      await cli(...command.replaceAll("'", '').split(' ').slice(1), '--yes');
     await until('the commands have deleted the rest', async () => (await textsLeft()).length === 0);
   },
 );
@@ -194,6 +203,7 @@ test(
     await node.stop();
     const second = await replace('first', backupDir, '--keep-messages');
     assert.deepEqual(second.repeated, changes);
+    assert.deepEqual(second.commands, [...new Set(second.commands)]);
     assert.deepEqual(await textsLeft(), texts);
     assert.deepEqual(await access(), all(false));
   },
@@ -205,7 +215,7 @@ test('a restore of a later backup counts all that came before it', limit, async 
   await operate(cluster, 'POST /api/accounts/lisa/deactivate');
   await node.stop();
   const { repeated, err } = await replace('second', backupDir);
-  assert.deepEqual(repeated.slice(0, 3), ['deactivate lisa', ...revocations.slice(2, 4)]);
+  assert.deepEqual(repeated.slice(0, 3), ['deactivate lisa', ...revocations.slice(3, 5)]);
   assert.deepEqual(await access(), all(false));
   assert.match(err, /after event \d+ is back/);
 });
@@ -248,6 +258,25 @@ test(
   },
 );
 
+test('old data beside the backup counts without --replace', limit, async () => {
+  const folder = await takeLastData();
+  fs.renameSync(node.dataDir, path.join(folder, 'before-2027-01-05'));
+  fs.copyFileSync(saved('first'), path.join(folder, 'Mon.bak'));
+  assert.deepEqual((await restored([folder])).repeated, [...changes, ...removals]);
+});
+
+test('a restore says so if it leaves no administrator', limit, async () => {
+  const backupDir = await takeLastData();
+  await node.start().ready();
+  await cli('accounts', 'role', 'kari', 'admin');
+  await cli('backup', saved('with admin'));
+  await cli('accounts', 'role', 'lisa', 'admin');
+  await cli('accounts', 'deactivate', 'kari');
+  await node.stop();
+  const { out } = await replace('with admin', backupDir);
+  assert.match(out, /No administrator is left.*\n {4}livetea accounts role LOGIN admin\n/);
+});
+
 test('the old data of another chat is named, and gives nothing', limit, async () => {
   const backupDir = await takeLastData();
   const other = path.join(top, 'tests/fixtures/format-6/team.backup');
@@ -278,7 +307,7 @@ test('each branch that an earlier restore has begun counts', limit, async () => 
 test('damaged and foreign neighbours are named, and stop nothing', limit, async () => {
   const third = bytesOf('third');
   const { err } = await restore({
-    'Tue.bak': third.subarray(0, third.indexOf('member_removed')),
+    'Tue.bak': third.subarray(0, third.indexOf('member_removed', third.indexOf('account_erased'))),
     'Wed.bak': 'no backup',
     'Thu.bak': fs.readFileSync(path.join(top, 'tests/fixtures/format-6/team.backup')),
     notes: 'no backup either',

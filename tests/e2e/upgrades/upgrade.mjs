@@ -310,7 +310,7 @@ for (const format of formatsFrom(7)) {
     await cluster.ready();
     for (const node of cluster.nodes) assert.deepEqual(await node.events({ upTo: history.length }), history, node.name);
     assert.deepEqual(history.filter(event => event.rescued && event.text).map(event => event.text), ['rescued']);
-    assert.match(await outputOf(cluster.cli(['rescue', '-n', cluster.nodes[0].url])), /account_created for nils[^]*> from a newcomer/);
+    assert.match(await outputOf(cluster.cli(['rescue', '-n', cluster.nodes[0].url])), /the command line added nils[^]*> from a newcomer/);
   });
 }
 
