@@ -13,6 +13,8 @@
 enum {
     HEADERS_MAX = 16 * 1024,
     SALT_SIZE = 16,
+    STARTING_MS = 3000, /* a restarted node hears its leader within this time */
+    AGAIN_MS = 200,
     TRIES_MAX = 3 /* of a signed request, whose nonce may be too old or from another node */
 };
 
@@ -309,8 +311,8 @@ static bool may_go_on(const struct client_request *request, const struct client_
     return client_may_ask_next(response) || is_older;
 }
 
-int client_ask(struct client *client, const struct client_request *request,
-               struct client_response *response, struct errmsg *errmsg)
+static int ask_in_turn(struct client *client, const struct client_request *request,
+                       struct client_response *response, struct errmsg *errmsg)
 {
     int rv = ERR_IO;
     bool responded = false;
@@ -330,6 +332,20 @@ int client_ask(struct client *client, const struct client_request *request,
         if (is_last || !may_go_on(request, response)) return 0;
     }
     return responded ? 0 : rv;
+}
+
+int client_ask(struct client *client, const struct client_request *request,
+               struct client_response *response, struct errmsg *errmsg)
+{
+    uint64_t until_ms = clock_ms() + STARTING_MS;
+    if (client->until_ms != 0 && client->until_ms < until_ms) until_ms = client->until_ms;
+    for (;;) {
+        int rv = ask_in_turn(client, request, response, errmsg);
+        if (rv != 0 || response->status != 503 || !client_response_is(response, "catching_up") ||
+            response->was_sent || clock_ms() + 2 * (uint64_t)AGAIN_MS > until_ms)
+            return rv;
+        (void)poll(NULL, 0, AGAIN_MS);
+    }
 }
 
 int client_wait_end(struct client_response *response, unsigned ms)

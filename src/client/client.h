@@ -4,7 +4,8 @@
  * next node if one cannot be reached, cannot handle the request (client_may_ask_next), or is too
  * old to check a signature. It returns the last answer. Set `once` for a request that must not be
  * carried out twice: it goes to the next node only if this one certainly did not take it. Chat
- * messages do not need that, because they have ids.
+ * messages do not need that, because they have ids. A node that has just started answers
+ * `catching_up` and does nothing, so the client then repeats the request for a few seconds.
  *
  * The client contacts only the nodes that the user named, and follows no redirects. It signs an
  * administrator's requests (base/signature.h) with a nonce from the node's last answer. If it has

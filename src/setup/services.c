@@ -89,7 +89,8 @@ static bool await_node(struct setup *setup, bool is_join, struct errmsg *summary
         if (is_catching_up(status)) until_ms = clock_ms() + setup->timeout_ms;
         is_member = has_role(status, is_join);
         const struct json *node = json_get(status, "node");
-        bool serves = !slice_is(json_text(node, "availability"), "migrating");
+        bool serves =
+            !slice_has_word(slice_of("migrating unverified"), json_text(node, "availability"));
         if (is_member && (is_join ? json_flag(node, "ready") : serves)) return true;
         if (!has_responded && setup_run("systemctl is-failed livetea", NULL) == 0) break;
     }

@@ -274,6 +274,25 @@ static void a_refusal_counts_if_the_next_node_is_away(void **state)
     fake_node_stop(&node);
 }
 
+static void a_node_that_has_just_started_is_asked_again(void **state)
+{
+    struct fake_node node;
+    struct client client;
+    struct client_response response;
+    struct errmsg errmsg;
+    char nodes[64];
+    (void)state;
+    const char *starting = "HTTP/1.1 503 No\r\nContent-Type: application/json\r\n\r\n"
+                           "{\"error\":\"catching_up\"}";
+    fake_node_say(&node, (const char *const[]){starting, OK("text/plain", "fine"), NULL});
+    snprintf(nodes, sizeof nodes, "127.0.0.1:%u", node.port);
+    client_response_init(&response);
+    assert_int_equal(ask(nodes, &client, &response, &errmsg), 0);
+    assert_int_equal(response.status, 200);
+    client_response_close(&response);
+    fake_node_stop(&node);
+}
+
 static void a_caller_that_keeps_the_connection_learns_when_it_ends(void **state)
 {
     struct client_response response;
@@ -600,6 +619,7 @@ int main(void)
         cmocka_unit_test(a_node_that_is_away_is_skipped),
         cmocka_unit_test(a_node_that_cannot_answer_now_is_skipped),
         cmocka_unit_test(a_refusal_counts_if_the_next_node_is_away),
+        cmocka_unit_test(a_node_that_has_just_started_is_asked_again),
         cmocka_unit_test(a_caller_that_keeps_the_connection_learns_when_it_ends),
         cmocka_unit_test(a_request_that_must_not_be_repeated_goes_to_one_node),
         cmocka_unit_test(a_body_can_have_any_bytes),
