@@ -112,13 +112,13 @@ function pageTests(way, kind) {
     await tab.assertSamePage();
   });
 
-  test('after all nodes were down, the search finds the first that is back', limit, async () => {
-    const { network } = world, [tab, node] = await visit(world, kind), [first] = node.peers;
+  test('after all nodes were down, the search finds the first majority that is back', limit, async () => {
+    const { network } = world, [tab, node] = await visit(world, kind);
     await stopTimers(tab);
     await Promise.all(network.nodes.map(one => one.kill()));
     await tab.page.locator('.strip.lost').waitFor();
-    first.start();
-    await until('the page is there', async () => await network.nodeOf(tab) === first, 20_000);
+    for (const peer of node.peers) peer.start();
+    await until('the page is there', async () => node.peers.includes(await network.nodeOf(tab)), 20_000);
     await tab.assertSamePage();
   });
 

@@ -223,8 +223,9 @@ const takes = {
   },
   async erasure(story, login) {
     const { cluster } = story;
-    if (!(await takes.deactivation(story, login))) return false;
-    await outputOf(cluster.cli(['purge', login, '--yes']));
+    if (!(await story.operator(`POST /api/senders/${login}/purge`, { confirm: true })))
+      return false;
+    await takes.deactivation(story, login);
     await outputOf(cluster.cli(['accounts', 'erase', login]));
     return until(
       'the purge has ended',

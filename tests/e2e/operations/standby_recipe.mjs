@@ -13,8 +13,8 @@ test("the manual's stand-by has the chat's URL, and no open HTTP port", limit, a
   t.after(() => cluster.down());
   const file = `${cluster.dir}/livetea.conf`;
   const recipe = blocksOf('operations.md', 'Add a stand-by').find(one => one.language === 'ini');
-  fs.writeFileSync(file, `${recipe.text}\n`);
-  const places = ['--node-data-dir', cluster.dir, '--node-secret-file', cluster.secretFile];
+  fs.writeFileSync(file, `${recipe.text.replace('/var/lib/livetea', cluster.dir)}\n`);
+  const places = ['--node-secret-file', cluster.secretFile];
   const { code, out, err } = await run([
     'check-config',
     '-c',
