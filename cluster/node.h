@@ -188,8 +188,8 @@ struct rescue_leftover { /* valid until the next turn of the loop */
 bool node_rescue_prepare(struct node *node);
 /* Gets the leftover at this place, which counts from 0. Returns false after the last one. */
 bool node_rescue_leftover(const struct node *node, size_t place, struct rescue_leftover *leftover);
-/* Deletes the leftovers for good, and sets *count to the number of acts, which may be 0. A part that
- * has yet to be sent stays. Returns 0 or ERR_IO. */
+/* Deletes the leftovers for good, and sets *count to the number of acts, which may be 0. A part
+ * that has yet to be sent stays. Returns 0 or ERR_IO. */
 int node_rescue_dismiss(struct node *node, size_t *count, struct errmsg *errmsg);
 
 /* ---- status ---- */

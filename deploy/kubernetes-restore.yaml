@@ -1,7 +1,7 @@
 # Restores the newest backup into the volume of the pod livetea-0, and makes that volume if it is
 # lost. Set the image and the size of the volume as in kubernetes.yaml, and follow
-# docs/kubernetes.md. Afterwards, delete only the Job: `kubectl delete -f` with this file deletes the
-# restored data, too.
+# docs/kubernetes.md. Afterwards, delete only the Job: `kubectl delete -f` with this file deletes
+# the restored data, too.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,8 +1,8 @@
 livetea_layer(pages
     SOURCES
-        audit_sentence.c cluster.c health_words.c home.c later.c mentions.c page.c pages.c paging.c
-        phrase.c room.c rooms.c say.c scheduled.c search.c settings.c socket.c table.c threads.c
-        unread_page.c visitor.c when.c
+        cluster.c health_words.c home.c later.c mentions.c page.c pages.c paging.c phrase.c room.c
+        rooms.c say.c scheduled.c search.c settings.c socket.c table.c threads.c unread_page.c
+        visitor.c when.c
         message/attachments.c message/body_cache.c message/bot_marks.c message/decorations.c
         message/direction.c message/emoji.c message/excerpt.c message/forwards.c
         message/join_notes.c message/line.c message/markup.c message/poll_view.c message/reactors.c

@@ -160,7 +160,7 @@ static bool should_go_on(struct simulation *simulation)
 void operator_end_waits(struct simulation *simulation)
 {
     struct schedule *schedule = &simulation->schedule;
-    if (!should_go_on(simulation)) return;
+    if (!simulation->uses_go_on || !should_go_on(simulation)) return;
     simulation_run(simulation, draw_between(schedule, JOIN_MS, PATIENCE_MS));
     unsigned first = (unsigned)draw(schedule, simulation->count);
     for (unsigned i = 0; i < simulation->count && should_go_on(simulation); i++) {

@@ -24,7 +24,7 @@ void operator_rejoin(struct simulation *simulation, unsigned place);
 void operator_tend(struct simulation *simulation);
 /* Runs `livetea go-on` on this computer. Returns false if its node refuses. */
 bool operator_go_on(struct computer *computer);
-/* Does that for each node that waits, after a while, and lets the nodes run. */
+/* In seeds that use go-on, does that for each node that waits, and lets the nodes run. */
 void operator_end_waits(struct simulation *simulation);
 /* Asks some node for a backup. It must have everything that was acknowledged before. */
 void operator_backup(struct simulation *simulation);

@@ -285,7 +285,7 @@ static void run_faults(struct simulation *simulation, struct run_result *result)
         }
         uint64_t most_ms = draw_chance(schedule, 15) ? LASTS_LONG_MS : LASTS_MS;
         simulation_run(simulation, draw_between(schedule, 500, most_ms));
-        if (simulation->uses_go_on) operator_end_waits(simulation);
+        operator_end_waits(simulation);
         if (draw_chance(schedule, OUTLOOK_PERCENT)) faults_try_outlook(simulation);
         dates_repair(simulation);
         faults_repair(simulation);

@@ -512,6 +512,16 @@ static void a_rescued_revocation_or_password_pauses(void **state)
     }
 }
 
+static void assert_paused_up_to(struct fixture *fixture, uint64_t last_pause)
+{
+    const struct account *ola = account_of_person(&fixture->chat, OLA);
+    for (size_t i = 0; i < ola->schedules_count; i++) {
+        id = ola->schedules[i].id;
+        assert_int_equal(is_paused(fixture), ola->schedules[i].number <= last_pause);
+        assert_int_equal(ola->schedules[i].is_told, is_paused(fixture));
+    }
+}
+
 /* Two nodes run jobs step by step, between the deeds and the owner's changes. */
 static void nothing_from_before_a_pause_is_sent_after_it(void **state)
 {
@@ -547,12 +557,7 @@ static void nothing_from_before_a_pause_is_sent_after_it(void **state)
             }
         }
         run_send_jobs(fixture);
-        const struct account *ola = account_of_person(&fixture->chat, OLA);
-        for (size_t i = 0; i < ola->schedules_count; i++) {
-            id = ola->schedules[i].id;
-            assert_int_equal(is_paused(fixture), ola->schedules[i].number <= last_pause);
-            assert_int_equal(ola->schedules[i].is_told, is_paused(fixture));
-        }
+        assert_paused_up_to(fixture, last_pause);
         assert_true(notes <= pauses);
         check_all_copies(fixture);
     }

@@ -13,6 +13,7 @@ struct sent { /* the last request; empty if there was none */
 
 static struct sent last; /* the webhook thread writes it */
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 void __wrap_outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post);
 void __wrap_outgoing_post(struct outgoing *outgoing, const struct outgoing_post *post)
 {

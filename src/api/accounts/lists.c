@@ -10,8 +10,8 @@
 #include "base/words.h"
 #include "chat/accounts/all_accounts.h"
 #include "chat/accounts/mailed_links.h"
+#include "node/audit_sentence.h"
 #include "node/worker/web_thread.h"
-#include "pages/audit_sentence.h"
 #include "pages/phrase.h"
 #include "slack/ids.h"
 

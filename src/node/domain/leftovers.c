@@ -7,7 +7,7 @@
 #include "chat/permissions.h"
 #include "chat/rescue/overruling.h"
 #include "cluster/node.h"
-#include "pages/audit_sentence.h"
+#include "node/audit_sentence.h"
 #include "pages/phrase.h"
 #include "store/file_store.h"
 

@@ -1,4 +1,4 @@
-// A restore repeats the revocations and removals of later backups, and of the data that it replaces.
+// A restore repeats the revocations and removals of later backups, and of the replaced data.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

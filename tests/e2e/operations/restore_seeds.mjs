@@ -15,7 +15,7 @@ import { attribute, element, tags, textOf } from '../../lib/html.mjs';
 import { request } from '../../lib/http.mjs';
 import { goOffline } from '../../lib/offline.mjs';
 import { outputOf } from '../../lib/requests.mjs';
-import { Guest, ask, must, operate } from '../../lib/team.mjs';
+import { Guest, ask, operate } from '../../lib/team.mjs';
 import { deadline, until } from '../../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);

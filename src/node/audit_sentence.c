@@ -1,4 +1,4 @@
-#include "pages/audit_sentence.h"
+#include "node/audit_sentence.h"
 
 #include "base/words.h"
 #include "chat/messages/deletions.h"
