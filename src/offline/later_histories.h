@@ -43,4 +43,4 @@ struct later_search {
 
 /* Calls on_later for each branch, the newest first. Usually there is one, but each earlier restore
  * has begun another. Returns 0, an error of the restored store, or the first error of on_later. */
-int later_histories_read(struct later_search *search, struct errmsg *errmsg);
+int later_histories_read(struct later_search *asked, struct errmsg *errmsg);
