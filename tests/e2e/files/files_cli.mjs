@@ -275,7 +275,9 @@ describe('files on the command line', () => {
     await remove(number);
     fs.writeFileSync(`${dir}/files/notes`, 'not ours');
     assert.equal(await night('Mon'), 0);
-    await done(restore('nightly/Tue.bak', 'tuesday'));
+    await done(restore('nightly/Tue.bak', 'removed again'));
+    assert.equal(copyOf(place('removed again/files'), samples['brief.bin']), undefined);
+    await done(restore('nightly/Tue.bak', 'tuesday', '--keep-messages'));
     assert.ok(copyOf(place('tuesday/files'), samples['brief.bin']));
     await night('Tue');
     assert.equal(copyOf(`${dir}/files`, samples['brief.bin']), undefined);
