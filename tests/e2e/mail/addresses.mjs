@@ -189,10 +189,10 @@ test('a link works once, ends sessions and tokens, and needs the factor', limit,
 
 test('a link pauses the scheduled messages, even without a token', limit, async () => {
   const due = new Date(Date.now() + 3_600_000).toISOString();
-  const thief = await addMailPerson(team, 'robbed');
+  const thief = await addMailPerson(team, 'planner');
   await must(node, 'POST /api/me/scheduled', thief, { room: 'lobby', text: 'pay me', due });
-  await reset(await linkFor('robbed'));
-  const session = { login: 'robbed', password: newPassword };
+  await reset(await linkFor('planner'));
+  const session = { login: 'planner', password: newPassword };
   const { token } = await must(other, 'POST /api/sessions', null, session);
   assert.equal((await must(other, 'GET /api/me/scheduled', token)).items[0].failed, 'restored');
 });
