@@ -31,7 +31,7 @@ void node_fatal(const struct node *node, int exit_code, const char *format, ...)
     node->options.handler.on_fatal(node->options.handler.owner, exit_code, error_message);
 }
 
-/* Returns the stand-by with the most events, or NULL if there is none or another node votes. */
+/* Returns the stand-by with the most events. Returns NULL unless all others are stand-bys. */
 static const struct neighbour *best_stand_by(const struct node *node)
 {
     const struct neighbour *best = NULL;

@@ -6,7 +6,7 @@
  * - The backups in the restored one's folder. Every file with a backup's head counts, whatever its
  *   name.
  *
- * One that is damaged or of another history is reported on standard error, and stops nothing. One
+ * The restore reports a damaged or foreign backup on standard error, and goes on without it. One
  * thread.
  */
 #pragma once

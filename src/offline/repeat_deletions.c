@@ -1,5 +1,7 @@
 #include "offline/repeat_deletions.h"
 
+#include <inttypes.h>
+
 #include "base/mem.h"
 #include "base/platform.h"
 #include "base/text.h"
@@ -69,6 +71,10 @@ static int remove_one(struct repeating *repeating, struct command *command, int6
         repeating_send_as_operator(command);
         rv = repeating_apply(repeating, command, at_ms, &rejection);
     }
+    if (rejection != CHAT_ACCEPTED && rejection != CHAT_REMOVED)
+        cli_report(repeating->cli, "restore", 0, "cannot repeat %s for event %" PRIu64 ". %s",
+                   event_kinds[command->kind].type.at, command->about,
+                   chat_rejection_message(rejection));
     *count += rejection == CHAT_ACCEPTED;
     return rv;
 }
@@ -317,6 +323,7 @@ void unrepeated_print(const struct unrepeated *rest, FILE *out)
             out);
         fwrite(rest->commands.at, 1, rest->commands.len, out);
     }
+    if (rest->commands.overflowed) fputs("That list is cut off at 1 MiB.\n", out);
     if (rest->settings.len > 0)
         fprintf(out, "Later changes of these shared settings are undone:%.*s\n",
                 (int)rest->settings.len, rest->settings.at);

@@ -1,8 +1,8 @@
-/* What a restore does with the deletions of a later history.
+/* Repeats or lists the deletions of a later history, for a restore.
  *
- * A leak cannot be undone, while the backup remains. So it repeats the removals of single messages,
- * descriptions and reactions, and the purges of erased people. Any other deletion in bulk may be
- * the reason for the restore, so it only prints the command for that. One thread.
+ * A leak cannot be undone, but a removal can, because the backup remains. So a restore repeats the
+ * removals of single messages, descriptions and reactions, and the purges of erased people. Any
+ * other bulk deletion may be the reason for the restore, so it only prints the command. One thread.
  */
 #pragma once
 #include "chat/rescue/overruling.h"

@@ -1,4 +1,4 @@
-/* What outgoing webhooks and apps get of an event, and of the copy that a rescue makes of it. */
+/* Tests how outgoing webhooks and apps receive an event, and its rescued copy. */
 #include <stdio.h>
 #include <unistd.h>
 
