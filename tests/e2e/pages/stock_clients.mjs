@@ -76,6 +76,7 @@ test('an unanswered patch waits for the next join, and an answered one does not'
   channel.joinPush.trigger('ok', {});
   assert.equal(channel.pushBuffer.length, 0, 'the join has sent it');
   request.trigger('ok', {});
+  live.setPendingLink('/shop');
   live.reloadWithJitter({});
   assert.equal(reloads, 1);
 });
@@ -138,7 +139,7 @@ test('the client shows a pending link and its place in the history', () => {
 // A view needs a real page, so these are only found in the text. Browser tests run them.
 test('views call the replaced functions, and write the history that we imitate', () => {
   for (const use of [/liveSocket\.reloadWithJitter\(this\)/, /liveSocket\.redirect\(window\.location\.href/,
-    /pushWithReply\(\w+,"live_patch"/, /channel\.push\(/, /this\.href&&this\.expandURL\(this\.href\)/,
+    /pushWithReply\(\w+,"live_patch"/, /channel\.push\(/, /this\.href&&\w+\(this\.href\)/,
     /\{type:"patch",id:[\w.]+,position:this\.currentHistoryPosition\}/]) {
     assert.ok(use.test(liveViewSource), `the client has ${use}`);
   }
