@@ -156,6 +156,8 @@ static void add_variable(struct buf *out, const struct setup *setup, struct slic
     if (slice_is(name, "TAG")) buf_add(out, slice_from(tag));
     if (slice_is(name, "RING_80")) add_ring(out, setup, 80);
     if (slice_is(name, "RING_443")) add_ring(out, setup, 443);
+    if (slice_is(name, "WRITE_WAIT"))
+        buf_add(out, slice_from(setup->members_count > 1 ? "0s" : "10s"));
     if (slice_is(name, "ACME_URL")) buf_add(out, slice_from(config->caddy.acme_url));
     if (slice_is(name, "NAMES"))
         buf_add(out, slice_from(config->caddy.machine_names ? "machines" : "one"));

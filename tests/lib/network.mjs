@@ -129,7 +129,7 @@ class Machine extends Node {
     const { nodes, name } = this.cluster, after = [...nodes, ...nodes].slice(this.number, this.number + nodes.length - 1);
     const ring = port => [...after.map(node => node.host), '127.0.0.1'].map(host => `${host}:${port}`).join(' ');
     const values = { NAME: name, SELF: this.name, NODE: '127.0.0.1:4000', TRUSTED: '', USER_HEADER: 'X-Remote-User', TAG: 'test',
-      RING_80: ring(80), RING_443: ring(443), ACME_URL: '', CERTIFICATE: 'own',
+      RING_80: ring(80), RING_443: ring(443), WRITE_WAIT: nodes.length > 1 ? '0s' : '10s', ACME_URL: '', CERTIFICATE: 'own',
       OTHER_NAMES: '', FORMER: '', FORMER_SERVED: '', FORMER_SITE: 'no_redirect', FORMER_PATTERN: name,
       NAMES: this.cluster.hasMachineNames ? 'machines' : 'one' };
     const site = template.replace(/%(\w+)%/g, (_, key) => {
