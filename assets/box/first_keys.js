@@ -2,19 +2,25 @@
 //
 // A page is drawn before app.js runs. Until then, this script focuses the message box when the
 // user types. The autofocus attribute is not used, because it could open a phone's keyboard.
+// It also notes where Enter has ended a message, and app.js then sends that (box.js).
 import { followDevice } from "../base/apply_device.js";
+import { startsLine } from "../base/device.js";
 import { isLost } from "../base/keys.js";
 
 followDevice();
 
 /** @param {KeyboardEvent} event */
-function focusBox(event) {
+function onKey(event) {
   const box = document.getElementById("reply") ?? document.getElementById("compose");
   if (isLost(event)) box?.focus({ preventScroll: true });
+  const { key, target, shiftKey, isComposing } = event;
+  const isEnd = key === "Enter" && !shiftKey && !isComposing && !startsLine(event);
+  if (isEnd && target instanceof HTMLTextAreaElement && !target.value.includes("```"))
+    target.dataset.ends = `${target.dataset.ends ?? ""} ${target.value.length} `;
 }
 
-addEventListener("keydown", focusBox);
-addEventListener("DOMContentLoaded", () => removeEventListener("keydown", focusBox));
+addEventListener("keydown", onKey);
+addEventListener("DOMContentLoaded", () => removeEventListener("keydown", onKey));
 
 // The sidebar's sections must also be folded before they are drawn (setup_attention.js).
 const { dataset } = document.documentElement;

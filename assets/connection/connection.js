@@ -1,11 +1,33 @@
 // Knows the cluster's nodes, which of them serves the page, and how to find one that is ready.
 // It needs no socket, so pages without the LiveView client can use it too.
 
-/** The origins of the nodes, including the page's own. Empty if the page knows only its own
- * address, as behind a proxy. @type {string[]} */
-export const nodes = (document.querySelector("meta[name=nodes]")?.getAttribute("content") ?? "")
+const { origin: home } = location;
+const listed = (document.querySelector("meta[name=nodes]")?.getAttribute("content") ?? "")
   .split(" ").filter(Boolean);
-if (nodes.length && !nodes.includes(location.origin)) nodes.unshift(location.origin);
+/** @param {string[]} members */
+const withHome = members => (members.includes(home) ? [...members] : [home, ...members]);
+
+/** The origins that the page's security policy names. It may connect to nodes that join later, but
+ * it takes no scripts or pictures from them, and sends them no forms. */
+export const firstNodes = withHome(listed);
+
+/** The origins of the present nodes, including the page's own. Empty if the page knows only its own
+ * address, as behind a proxy. @type {string[]} */
+export const nodes = listed.length ? withHome(listed) : [];
+
+let originQuery = "";
+
+/** Takes what a node reports about the members.
+ * @param {string[]} members  their origins
+ * @param {string} token  for nodes that do not know the page's origin: src/chat/accounts/token.h */
+export function setMembers(members, token) {
+  if (nodes.length) nodes.splice(0, nodes.length, ...withHome(members));
+  const isRemoved = listed.includes(home) && !members.includes(home);
+  originQuery = isRemoved ? `?origin_token=${token}` : "";
+}
+
+/** Returns a path for a request to another node. @param {string} path */
+export const withOriginToken = path => path + originQuery;
 
 /** Can the browser open pages at the other nodes? Behind a proxy, a machine's own name serves only
  * the socket and files. */
@@ -22,6 +44,9 @@ export const serving = () => current;
 /** Returns the origin for links and forms. */
 export const pageAt = () => (hasPages ? current : location.origin);
 
+/** Returns the origin for files. Behind a proxy, the shared name reaches later nodes. */
+export const filesAt = () => (hasPages || firstNodes.includes(current) ? current : home);
+
 /** Sets the node for the next connection, and for files. @param {string} origin */
 export function setServing(origin) {
   current = origin;
@@ -36,7 +61,7 @@ export async function findReady(origins, ms, orRunning) {
   const stop = new AbortController(), timer = setTimeout(() => stop.abort(), ms);
   let running = "";
   const found = await Promise.any(origins.map(async origin => {
-    const response = await fetch(`${origin}/readyz`,
+    const response = await fetch(origin + withOriginToken("/readyz"),
       { signal: stop.signal, credentials: "omit", cache: "no-store", redirect: "manual" });
     const text = await response.text();
     if (text === "ready\n") return origin;

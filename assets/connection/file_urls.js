@@ -1,11 +1,16 @@
 // Keeps files and account pictures loading. When the page has moved to another node, their URLs
 // lead there, with a token, because the browser may have no cookie for that host. A picture or
 // player that fails twice becomes a download.
+//
+// The page's policy allows no pictures from a node that joined later. Such a picture is fetched,
+// and shown from a blob. The blob's URL has the file's URL as its fragment.
 
 export class FileUrls {
-  /** @param {() => string} serving  origin of the node that serves the page now */
-  constructor(serving) {
+  /** @param {() => string} serving  origin of the node that serves the page now
+   * @param {(origin: string) => boolean} isInPolicy */
+  constructor(serving, isInPolicy) {
     this.serving = serving;
+    this.isInPolicy = isInPolicy;
     this.token = "";
     /** @type {WeakSet<Element>} */
     this.retried = new WeakSet();
@@ -26,14 +31,14 @@ export class FileUrls {
   /** Returns the URL of the same file at the serving node. @param {string} url */
   of(url, isDownload = url.includes("download=1")) {
     const query = [/\bkey=[\w-]+/.exec(url), isDownload && "download=1", this.base() && this.token && `token=${encodeURIComponent(this.token)}`].filter(Boolean).join("&");
-    return this.base() + new URL(url, location.href).pathname + (query && `?${query}`);
+    return this.base() + new URL(url.replace(/^blob:.*?#/, ""), location.href).pathname + (query && `?${query}`);
   }
 
   /** @param {Element} element */
   point(element) {
     for (const name of ["href", "src", "poster"]) {
       const url = element.getAttribute(name);
-      if (!url || url === this.of(url)) continue;
+      if (!url || [url, url.split("#")[1]].includes(this.of(url))) continue;
       if (name === "src" && element instanceof HTMLMediaElement) this.load(element);
       else element.setAttribute(name, this.of(url));
     }
@@ -71,9 +76,23 @@ export class FileUrls {
     if (!paused) media.play().catch(() => {});
   }
 
+  /** Call this when a picture has failed. Resolves to true if it now gets a copy.
+   * @param {HTMLImageElement} image */
+  async copy(image) {
+    const { src } = image, node = this.serving();
+    if (this.isInPolicy(node) || !src.startsWith(node) || !this.token) return false;
+    const blob = await fetch(src).then(response => (response.ok ? response.blob() : null)).catch(() => null);
+    if (!blob || image.src !== src) return !!blob;
+    const url = URL.createObjectURL(blob);
+    image.src = `${url}#${src}`;
+    for (const type of ["load", "error"]) image.addEventListener(type, () => URL.revokeObjectURL(url), { once: true });
+    return true;
+  }
+
   /** @param {any} media */
-  onError(media) {
+  async onError(media) {
     if (!media.matches?.(":is(.files, .ava, .viewer) :is(img, video, audio)")) return;
+    if (media.localName === "img" && await this.copy(media)) return;
     if (!this.retried.has(media)) {
       this.retried.add(media);
       this.checkToken();

@@ -6,6 +6,8 @@ import { MESSAGE_PATH, PANEL_PATH } from "../base/paths.js";
 
 const HELP_PATH = /^\/-\/help(\/|$)/;
 
+/** @typedef {{path: string, steps: number}} Trip  a way through the history; back is negative */
+
 export class Links {
   /**
    * @param {object} world
@@ -21,10 +23,16 @@ export class Links {
     this.world = world;
     /** @type {{path: string, act: () => void} | null} the last click without a connection */
     this.wish = null;
+    /** @type {Trip | null} that of the last step in the history, if the client undoes the step */
+    this.trip = null;
+    /** @type {Trip | null} the same for the step before */
+    this.lastTrip = null;
     /** Called when `wish` has changed. */
     this.onWish = () => {};
     /** @type {(path: string) => boolean} shows a message, if the page has it */
     this.lead = () => false;
+    /** @type {(path: string) => boolean} takes over a change of room, if the page is outdated */
+    this.loadInstead = () => false;
     for (const type of ["click", "auxclick", "contextmenu"]) {
       document.addEventListener(type, event => this.direct(event), true);
     }
@@ -33,20 +41,34 @@ export class Links {
     addEventListener("submit", event => this.onSubmit(event), true);
     // Without a connection, Back and Forward wait like links. The client undoes their step.
     addEventListener("phx:before-navigate", event => {
-      if (world.isJoined()) return;
-      event.preventDefault();
       const { href, pop, direction } = /** @type {CustomEvent} */ (event).detail;
       const path = Links.path(new URL(href));
-      if (pop) this.wait({ path, act: () => history.go(direction === "forward" ? 1 : -1) });
+      if (world.isJoined()) return !pop && this.loadInstead(path) && event.preventDefault();
+      event.preventDefault();
+      if (pop) this.waitToTraverse(path, direction === "forward" ? 1 : -1);
       else this.open(path);
     });
-    addEventListener("popstate", () => this.show());
+    addEventListener("popstate", () => {
+      [this.lastTrip, this.trip] = [this.trip, null];
+      this.show();
+    });
+  }
+
+  /** The menu of the Back button goes several entries at once. Without the Navigation API, the
+   * client undoes that step by step, and reports each entry on its way.
+   * @param {string} path @param {number} step */
+  waitToTraverse(path, step) {
+    const key = window.navigation?.currentEntry?.key;
+    if (key) return this.wait({ path, act: () => window.navigation.traverseTo(key) });
+    const trip = this.trip = this.lastTrip ?? { path, steps: 0 };
+    trip.steps += step;
+    this.wait({ path: trip.path, act: () => history.go(trip.steps) });
   }
 
   /** Opens a page of the chat, now or after reconnecting. @param {string} path */
   open(path, replace = false) {
     const { isJoined, isLeaving, patch } = this.world;
-    if (isJoined()) return patch(path, replace);
+    if (isJoined()) return this.loadInstead(path) || patch(path, replace);
     this.wait({ path, act: () => {
       const isHere = path === location.pathname;
       if (!isHere || isLeaving()) patch(path, replace || isHere);

@@ -46,6 +46,26 @@ function repeatPatches(live) {
   };
 }
 
+const RECONNECT_MS = 1000; // the longest pause before a connection is replaced
+
+/** The client would also reload the page after a request or a join has timed out, and when a proxy
+ * closes the socket with 1000. Somebody may be typing, and a new connection helps as well. A page
+ * that waits for another one may still load that. @param {LiveSocket} live */
+function reconnectInPlaceOfReload(live) {
+  const { socket } = live, reload = live.reloadWithJitter.bind(live);
+  live.reloadWithJitter = (view, log) => {
+    if (live.hasPendingLink()) return reload(view, log);
+    const isJoinRepeated = !log && live.isConnected(); // by the channel, with a backoff
+    if (isJoinRepeated || isClosedOnPurpose(socket)) return;
+    const { conn } = socket;
+    setTimeout(() => {
+      if (isClosedOnPurpose(socket) || (socket.conn ?? conn) !== conn) return;
+      socket.disconnect();
+      socket.connect();
+    }, RECONNECT_MS * Math.random());
+  };
+}
+
 const RESPONSE_MS = 10_000; // the longest that a redirect waits for the response to a form
 
 /** The client loads the page again by going to its address. With a fragment, that would only
@@ -74,6 +94,7 @@ export function addToJoins(socket, more) {
 /** Call this once, before the client connects. @param {LiveSocket} live */
 export function overrideClients(live) {
   decodeGzip(live.socket);
+  reconnectInPlaceOfReload(live);
   repeatPatches(live);
   redirectWithoutFragment(live);
   takeFramesAsPongs(live.socket);

@@ -3,13 +3,15 @@
 // The build makes each module rare_NAME.js a bundle of its own, with its own copy of its imports.
 // So such a module imports only helpers without state, and gets all else as arguments.
 //
-// Its URL names this page's release, and nodes of other releases respond with 404. If no node has
-// the script any more, the page reloads itself (rooms/reload.js).
+// Its URL names this page's release, and nodes of other releases respond with 404. The page also
+// takes scripts only from the nodes that it was loaded with. It may outlive both, and nobody must
+// have to reload it. So a page that stays open for a while loads all scripts in advance.
 import hash from "rare-hash";
-import { moves, nodes, serving } from "./connection.js";
+import { firstNodes, moves, serving } from "./connection.js";
 import { release } from "./release.js";
 
 const NEXT_MS = 2000; // without a response in this time, the next node is tried as well
+const SETTLED_MS = 180_000; // after this time, a page loads all scripts
 
 /** @type {Record<string, Promise<any>>} */
 const loading = {};
@@ -21,7 +23,6 @@ export const exportsOf = name => /** @type {any} */ (window).liveteaRare?.[name]
 
 /** @param {string} name */
 export const isLoaded = name => !!exportsOf(name);
-export const isClickWaiting = () => document.documentElement.classList.contains("waits");
 
 /** Resolves to the exports of rare_NAME.js. It never rejects: without a connection it waits.
  * @param {string} name @returns {Promise<any>} */
@@ -32,7 +33,7 @@ export function rare(name) {
       clearTimeout(timer);
       if (exportsOf(name)) return;
       // The serving node may run another release. The own origin may be in the cache.
-      const origins = [...new Set([serving(), location.origin, ...nodes])];
+      const origins = [...new Set([serving(), location.origin, ...firstNodes])].filter(node => firstNodes.includes(node));
       const script = document.createElement("script"), place = tries++ % origins.length;
       script.src = `${origins[place]}/assets/rare_${name}.js@${release}?v=${hash}`;
       script.onload = script.onerror = () => {
@@ -52,16 +53,24 @@ export function rare(name) {
 }
 
 /** For a click or a key: calls `then` with the exports, at once if they are loaded. While it waits,
- * the pointer shows it, and a later call replaces this one. So two clicks open one dialog.
+ * the pointer shows it, and a later call replaces this one. So two clicks open one dialog. On an
+ * outdated page, the strip that offers to reload explains a long wait.
  * @param {string} name @param {(exports: any) => unknown} then */
 export async function whenLoaded(name, then) {
   const mine = wish = {}, { classList } = document.documentElement;
   classList.add("waits");
+  const late = setTimeout(() => wish === mine && classList.add("lacks-script"), NEXT_MS);
   const exports = exportsOf(name) ?? await rare(name);
+  clearTimeout(late);
   if (wish !== mine) return;
-  classList.remove("waits");
+  classList.remove("waits", "lacks-script");
   then(exports);
 }
 
+/** Loads one script after the other, so only one is tried again if no node has them. */
+export async function loadAllScripts() {
+  for (const name of (await rare("all")).names) await rare(name);
+}
+
 // The page's policy cannot allow scripts from a node with an IPv6 address or "_" in its name.
-if (nodes.some(node => /[[_]/.test(node))) rare("all").then(({ names }) => names.forEach(rare));
+setTimeout(loadAllScripts, firstNodes.length > 1 && /[[_]/.test(firstNodes.join()) ? 0 : SETTLED_MS);

@@ -87,12 +87,7 @@ function decorate(root, paths) {
 export function start(world) {
   addStyle(style);
   const list = new TeamList(world);
-  const drawPictures = definePicture(
-    name => list.paths.get(name),
-    // A page that has moved gets its token for files before the list.
-    path => (world.fileUrls.base() && !world.fileUrls.token ? "" : world.fileUrls.of(path)),
-    () => world.fileUrls.checkToken(),
-  );
+  const drawPictures = definePicture(name => list.paths.get(name), world.fileUrls);
   world.fileUrls.onRevive = drawPictures;
   list.addEventListener("reply", () => {
     drawPictures();

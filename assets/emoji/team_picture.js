@@ -27,9 +27,10 @@ function stillOf(image) {
 /** Defines the element. Returns a function to call when a path may have changed, or when a picture
  * that has failed may load now.
  * @param {(name: string) => string | undefined} pathOf
- * @param {(path: string) => string} urlOf  returns "" while no picture can be loaded
- * @param {() => void} onFailure */
-export function definePicture(pathOf, urlOf, onFailure) {
+ * @param {import("../connection/file_urls.js").FileUrls} fileUrls */
+export function definePicture(pathOf, fileUrls) {
+  /** Returns "" while a page that has moved waits for its token. @param {string} path */
+  const urlOf = path => (fileUrls.base() && !fileUrls.token ? "" : fileUrls.of(path));
   const calm = matchMedia("(prefers-reduced-motion: reduce)");
   /** @type {Set<Picture>} */
   const connected = new Set();
@@ -105,11 +106,12 @@ export function definePicture(pathOf, urlOf, onFailure) {
         box.append(picture);
       };
       image.onload = show;
-      image.onerror = () => {
+      image.onerror = async () => {
+        if (await fileUrls.copy(image)) return;
         // If the page has another node or token meanwhile, try with that.
         if (urlOf(path) === src) {
           failed.add(path);
-          onFailure();
+          fileUrls.checkToken();
         }
         this.path = undefined;
         if (this.isConnected) this.draw();

@@ -87,7 +87,7 @@ export async function send(world, form, button) {
  * @param {(error?: string) => void} onReply */
 export async function deliver(world, { node, back, fields }, onReply) {
   if (node === location.origin) return post(node, fields, back);
-  if (new URL(node).hostname !== location.hostname) {
+  if (new URL(node).hostname !== location.hostname || !world.firstNodes.includes(node)) {
     const room = /^\/-\/rooms(\/[^?]+)/.exec(back)?.[1];
     const { number, exists, refused, wait } = await ask(world, "form", { fields, room });
     if (wait) return onReply(NO_RESPONSE);

@@ -1,5 +1,6 @@
-// Reloads an outdated page when nobody would notice a loss. A page is outdated if its node has
-// another release, or if the members have changed: its security policy names the old ones.
+// Reloads an outdated page. A page is outdated if its node has another release, or if its reader
+// has chosen another language. A key that is pressed during a reload reaches no page, so a page
+// that somebody sees never reloads by itself. It waits until it is hidden, or for a change of room.
 //
 // The drafts, the cookie and the place belong to the page's own address, which may be dead, or run
 // the page's release still. So the page first requests itself there, and reads its edition.
@@ -8,9 +9,9 @@ import { release } from "../connection/release.js";
 import { Store } from "../base/store.js";
 
 const TRIED_KEY = "livetea-reloaded-for";
-/** A page's edition is its release and, on the next line of its head, its nodes. */
-const EDITION = /name="release" content="(\d+)">\s.*"(.*)"/;
-const edition = release + (EDITION.exec(document.head.innerHTML)?.[2] ?? "");
+/** A page's edition is its language and its release. */
+const EDITION = /<html lang="(.*?)"[^]*?name="release" content="(\d+)"/;
+const edition = `${document.documentElement.lang} ${release}`;
 
 /** Waits about this long, so that pages do not all act at once. @param {number} ms */
 const pause = ms =>
@@ -19,32 +20,35 @@ const pause = ms =>
   });
 
 export class Reload {
-  static IDLE_MS = 15_000; // without input
-  static WAITING_MS = 2000; // the same while a click waits, or the page could not move
+  static HIDDEN_MS = 15_000; // somebody who only looks something up is back by then
   static CHECK_MS = 2000;
-  static RETRY_MS = 20_000; // after a request that has not led to a reload
+  static RETRY_MS = 20_000; // after a request that has brought no other edition
   static PATIENCE_MS = 10_000; // for that request
+  static CLICK_MS = 1000; // the same for a change of room, plus twice the last request's time
   static TRIED_MS = 3_600_000; // an upgrade may be taken back and repeated, so a note expires
 
   /**
    * @param {object} world
    * @param {() => boolean} world.isOutdated
-   * @param {() => unknown} world.isUpdated  its node has another release
    * @param {() => boolean} world.isSafe  a reload would lose nothing
-   * @param {() => boolean} world.isClickWaiting
-   * @param {() => number} world.inputAt  time of the last input
    * @param {() => void} world.reload
    */
   constructor(world) {
     this.world = world;
     this.notes = new Store("sessionStorage");
     this.isWatching = false;
+    /** The page's own address had another edition when it was last requested. */
+    this.isOffered = false;
+    this.requestMs = 0;
+    this.notes.removeItem(`${TRIED_KEY} ${edition}`); // that attempt has succeeded
+    this.seenAt = Date.now();
+    document.addEventListener("visibilitychange", () => {
+      this.seenAt = Date.now();
+    });
   }
 
-  get isIdle() {
-    const { isClickWaiting, isUpdated, inputAt, isSafe } = this.world;
-    const ms = isClickWaiting() || !isUpdated() ? Reload.WAITING_MS : Reload.IDLE_MS;
-    return Date.now() - inputAt() >= ms && isSafe();
+  get isUnseen() {
+    return document.hidden && Date.now() - this.seenAt >= Reload.HIDDEN_MS && this.world.isSafe();
   }
 
   /** Call this after each change of the page. */
@@ -53,35 +57,47 @@ export class Reload {
     this.isWatching = true;
     while (this.world.isOutdated()) {
       await pause(Reload.CHECK_MS);
-      if (!this.isIdle || !this.world.isOutdated()) continue;
-      const next = await Reload.nextEdition();
-      if (!this.isIdle) continue;
-      if (next && next !== edition && this.noteAttempt(next)) this.world.reload();
+      if (this.isOffered && !this.isUnseen) continue;
+      const begunAt = Date.now();
+      const next = await this.nextEdition(location.href, Reload.PATIENCE_MS);
+      this.requestMs = Date.now() - begunAt;
+      this.isOffered = !!next;
+      if (next && !this.isUnseen) continue;
+      if (next && this.noteAttempt(next)) this.world.reload();
       await pause(Reload.RETRY_MS);
     }
-    this.isWatching = false;
+    this.isOffered = this.isWatching = false;
   }
 
-  /** Resolves to the edition that a reload would bring, or to "" if it would not bring the chat. */
-  static async nextEdition() {
+  /** For a change of room: loads its page if that has another edition. Resolves to true if so.
+   * @param {string} path @param {() => boolean} isWanted  is asked after the request */
+  async load(path, isWanted) {
+    const next = await this.nextEdition(path, Reload.CLICK_MS + 2 * this.requestMs);
+    this.isOffered = false;
+    const isLoading = !!next && isWanted() && this.noteAttempt(next);
+    if (isLoading) location.assign(path);
+    return isLoading;
+  }
+
+  /** Resolves to the edition that a page would have. That is "" if it is this page's edition, if
+   * this tab has tried it already, or if the response is no page of the chat.
+   * @param {string} url @param {number} ms */
+  async nextEdition(url, ms) {
     try {
-      const signal = AbortSignal.timeout(Reload.PATIENCE_MS);
-      const response = await fetch(location.href, { signal, redirect: "manual" });
+      const response = await fetch(url, { signal: AbortSignal.timeout(ms), redirect: "manual" });
       const found = EDITION.exec(await response.text());
-      return response.ok && found ? found[1] + found[2] : "";
+      const next = response.ok && found ? `${found[1]} ${found[2]}` : edition;
+      const triedAt = Number(this.notes.getItem(`${TRIED_KEY} ${next}`));
+      return next === edition || Date.now() - triedAt < Reload.TRIED_MS ? "" : next;
     } catch {
       return "";
     }
   }
 
-  /** Returns false if this tab has tried that edition already, or cannot keep the note. A click
-   * makes no loop, so it may try again. @param {string} next */
+  /** Returns false if this tab cannot keep the note. @param {string} next */
   noteAttempt(next) {
-    const { notes } = this;
     const key = `${TRIED_KEY} ${next}`;
-    const isTried = Date.now() - Number(notes.getItem(key)) < Reload.TRIED_MS;
-    if (isTried && !this.world.isClickWaiting()) return false;
-    notes.setItem(key, String(Date.now()));
-    return !notes.own.has(key);
+    this.notes.setItem(key, String(Date.now()));
+    return !this.notes.own.has(key);
   }
 }

@@ -36,6 +36,14 @@ function navigate(href, place) {
   showEarly(wasCovered);
 }
 
+/** Shows another room early, and holds the keys for it, while the browser loads its page.
+ * @param {string} path */
+export function coverWith(path) {
+  early.loading = null;
+  navigate(path);
+  early.hold();
+}
+
 /** Makes space for the panel, or hides it, as the server's answer will (threads.css). */
 function fitPanel() {
   const app = document.getElementById("app"), { path, room } = early;

@@ -1,14 +1,21 @@
-// Loads the page again for another release, other members (reload.js) or another language, once
-// that loses nothing.
+// Loads an outdated page again while it is hidden, or in place of a change of room (reload.js).
 import { hasUnstored, hooks } from "../connection/app.js";
 import { pageAt } from "../connection/connection.js";
-import { isClickWaiting, isLoaded, rare } from "../connection/rare.js";
+import { isLoaded, loadAllScripts } from "../connection/rare.js";
 import { isHomeReady, links, load } from "../connection/setup_links.js";
 import { boxes, uploads } from "../messages/setup_messages.js";
-import { attention, isLive, loadPanel, panel, reading, scrolls } from "../reading/setup_reading.js";
+import {
+  attention,
+  isLive,
+  loadPanel,
+  log,
+  panel,
+  reading,
+  scrolls,
+} from "../reading/setup_reading.js";
 import { Reload } from "./reload.js";
+import { coverWith, early } from "./setup_leaving.js";
 
-const RETRY_MS = 1000;
 const isFormPage = () => !!document.getElementById("form-page");
 const address = () => location.pathname + location.search;
 
@@ -20,76 +27,102 @@ const isChanged = field =>
     ? field.checked !== field.defaultChecked
     : field.value !== field.defaultValue;
 
-/** Is there something that only this page has? A page with the forms of the settings may show a
- * secret once, or be the response to a form. */
-function holdsWork() {
-  /** @type {NodeListOf<HTMLInputElement>} the store has the text of the message boxes */
-  const fields = document.querySelectorAll("input, textarea:not(#compose, #reply)");
-  return (
-    isFormPage() ||
-    hasUnstored() ||
-    uploads.held.size > 0 ||
-    boxes.some(({ chosen }) => chosen.hasAny) ||
-    !!document.querySelector("dialog[open]") ||
-    [...fields].some(field => field.getClientRects().length && isChanged(field))
-  );
-}
-
-/** Would a reload interrupt something, or mark as read what the reader has marked as unread? */
-function isInUse() {
-  /** @type {NodeListOf<HTMLMediaElement>} */
-  const media = document.querySelectorAll("audio, video");
+/** Is there something that only this page has, and that a change of room would keep? */
+function holdsFiles() {
   // Only a reload brings the script for uploads if no node has that of this release.
   const isUploading = uploads.job?.stop.signal.aborted === false && isLoaded("upload");
   return (
     isUploading ||
+    hasUnstored() ||
+    uploads.held.size > 0 ||
+    boxes.some(({ chosen }) => chosen.hasAny) ||
+    early.typed.some(({ files }) => files.length > 0)
+  );
+}
+
+/** Would a reload lose or interrupt something, or mark as read what the reader has marked as
+ * unread? A page with the forms of the settings may show a secret once, or be the response to a
+ * form. */
+function isInUse() {
+  /** @type {NodeListOf<HTMLInputElement>} the store has the text of the message boxes */
+  const fields = document.querySelectorAll("input, textarea:not(#compose, #reply)");
+  /** @type {NodeListOf<HTMLMediaElement>} */
+  const media = document.querySelectorAll("audio, video");
+  return (
+    isFormPage() ||
     reading.keepsUnread ||
     !!panel?.keepsUnread ||
-    (!document.hidden && getSelection()?.isCollapsed === false) ||
-    !!document.querySelector(":is(:popover-open, .popover-open)") ||
+    !!document.querySelector("dialog[open], :is(:popover-open, .popover-open)") ||
+    [...fields].some(field => field.getClientRects().length && isChanged(field)) ||
     [...media].some(({ paused }) => !paused)
   );
 }
 
-// ---- another release, or other members ----
+// ---- in place ----
 
-/** Places keeps the place in the room. This adds the place in a list or thread, and the time of
- * the last input: a new page would assume that somebody is there, and mark messages as read. */
+/** Places keeps the place in the room. This adds the place in a list or thread, and the focus. */
 function reloadInPlace() {
-  const inputAt = attention.isIdle ? 0 : attention.inputAt;
-  const beforeReload = { inputAt, scrolled: scrolls.box?.scrollTop };
+  const active = /** @type {HTMLTextAreaElement | null} */ (document.activeElement);
+  const beforeReload = {
+    scrolled: scrolls.box?.scrollTop,
+    focusId: active?.id,
+    selection: [active?.selectionStart, active?.selectionEnd],
+  };
   history.replaceState({ ...history.state, beforeReload }, "");
   location.reload();
+}
+
+/** @param {{focusId?: string, selection: [number, number]}} before */
+function restoreFocus({ focusId, selection }) {
+  const element = document.getElementById(focusId ?? "");
+  element?.focus({ preventScroll: true });
+  if (element instanceof HTMLTextAreaElement) element.setSelectionRange(...selection);
 }
 
 const { beforeReload, ...state } = history.state ?? {};
 if (beforeReload) {
   history.replaceState(state, "");
-  attention.inputAt = beforeReload.inputAt;
+  const { inputAt } = attention;
   hooks.start.push(async () => {
-    attention.wait();
     if (document.getElementById("panel")) await loadPanel(); // it scrolls to the thread's end
     scrolls.box?.scrollTo({ top: beforeReload.scrolled });
+    // A thread's box takes the focus in a timer of its own. The person may be back by then.
+    setTimeout(() => attention.inputAt === inputAt && restoreFocus(beforeReload));
   });
 }
 
+// ---- when ----
+
 const isUpdated = () => !!document.getElementById("updated");
-const originsHash = () => document.getElementById("strips")?.dataset.nodes;
-const loadedHash = originsHash();
-const hasOtherMembers = () => (originsHash() ?? loadedHash) !== loadedHash;
+/** The person may choose another language on another device. */
+const chosenLanguage = () => document.getElementById("strips")?.dataset.language;
+const ownLanguages = [chosenLanguage(), document.documentElement.lang];
 
 const reload = new Reload({
-  isOutdated: () => isUpdated() || hasOtherMembers(),
-  isUpdated,
-  isSafe: () => isLive() && !holdsWork() && !isInUse(),
-  isClickWaiting,
-  inputAt: () => attention.inputAt,
+  isOutdated: () => isUpdated() || !ownLanguages.includes(chosenLanguage()),
+  isSafe: () => isLive() && !holdsFiles() && !isInUse(),
   reload: reloadInPlace,
 });
 hooks.afterPatch.push(() => {
   reload.watch();
-  if (hasOtherMembers()) rare("outgrown").then(({ warn }) => warn(links));
+  if (isUpdated()) loadAllScripts(); // while some node still has them
 });
+
+/** @param {string} path */
+async function loadRoom(path) {
+  coverWith(path);
+  const shown = early.path;
+  const isAwaited = () => early.path === shown; // the person may go on meanwhile
+  const isLoading = await reload.load(path, () => isAwaited() && !holdsFiles());
+  if (!isLoading && isAwaited()) links.open(path);
+}
+
+links.loadInstead = path => {
+  const room = /^\/(?!-\/)[^/?#]+/.exec(path)?.[0];
+  if (!reload.isOffered || !room || room === log.room || holdsFiles()) return false;
+  loadRoom(path);
+  return true;
+};
 
 // The button "Reload" also works if the page's own address is dead.
 addEventListener(
@@ -103,19 +136,3 @@ addEventListener(
   },
   true,
 );
-
-// ---- another language, which the person has chosen elsewhere ----
-
-const chosenLanguage = () => document.getElementById("strips")?.dataset.language;
-let language = chosenLanguage();
-
-function loadLanguage() {
-  if (holdsWork()) setTimeout(loadLanguage, RETRY_MS);
-  else load(pageAt(), address());
-}
-
-hooks.afterPatch.push(() => {
-  if (chosenLanguage() === language || isFormPage()) return;
-  language = chosenLanguage();
-  setTimeout(loadLanguage); // after a navigation, the client sets the address later
-});

@@ -1,6 +1,7 @@
 #include "api/access.h"
 
 #include "base/ascii.h"
+#include "base/clock.h"
 #include "node/worker/web_thread.h"
 
 bool access_is_apart(const struct api *api)
@@ -15,6 +16,16 @@ bool access_allows(const struct api *api, const struct http_request *request, st
     return origins_allow(
         &api->origins,
         &(struct origin_request){.origin = origin, .host = request->host, .is_tls = is_tls});
+}
+
+bool access_allows_moved(const struct api *api, const struct http_request *request)
+{
+    struct slice origin = http_header_get(request, "Origin");
+    LOCAL_BUF(token, TOKEN_MAX);
+    if (access_allows(api, request, origin)) return true;
+    return http_query_get(request, "origin_token", &token) &&
+           token_is_for_origin(&api->thread->keys, buf_slice(&token), origin,
+                               clock_wall_ms() / 1000);
 }
 
 static bool is_json(const struct http_request *request)

@@ -14,6 +14,10 @@ bool access_is_apart(const struct api *api);
 /* May a page with this Origin send this request? See origins_allow. */
 bool access_allows(const struct api *api, const struct http_request *request, struct slice origin);
 
+/* The same for the request's Origin, on the routes that a page needs to move here. The page of a
+ * former member shows the query's "origin_token": see chat/accounts/token.h. */
+bool access_allows_moved(const struct api *api, const struct http_request *request);
+
 /* Checks a request that changes something: its origin, its content type, and that it has no
  * parameters. If it is not allowed, responds and returns false. */
 bool access_may_change(struct request_context *ctx, const struct http_request *request);

@@ -52,7 +52,8 @@ static void respond_with_health(struct request_context *ctx)
 
 void handle_readyz(struct request_context *ctx, const struct http_request *request)
 {
-    static const struct field fields[] = {{"verbose", .type = FIELD_SWITCH}, {0}};
+    static const struct field fields[] = {
+        {"verbose", .type = FIELD_SWITCH}, {"origin_token", .type = FIELD_TEXT}, {0}};
     if (asks_about_cluster(request->query)) {
         respond_with_health(ctx);
         return;
@@ -66,8 +67,7 @@ void handle_readyz(struct request_context *ctx, const struct http_request *reque
         buf_add(&lines, slice_of("[-]not_draining draining\n"));
     }
     /* A page of another node looks for one to move to. */
-    if (!params_has(query, "verbose") &&
-        access_allows(ctx->api, request, http_header_get(request, "Origin")))
+    if (!params_has(query, "verbose") && access_allows_moved(ctx->api, request))
         buf_add(&ctx->headers, slice_of("Access-Control-Allow-Origin: *\r\n"));
     if (!params_has(query, "verbose")) buf_reset(&lines);
     buf_add(&lines, ready ? slice_of("ready\n") : slice_of("not ready\n"));

@@ -266,7 +266,9 @@ static void on_join(struct channel *channel, const struct request *request)
     if (channel->live != NULL) live_close(channel->live);
     if (request->ref.len == 0) return; /* without a reply, the client cannot show the page */
     if (!identify(channel, request)) {
-        reply_error(channel, request, slice_of("{\"reason\":\"stale\"}"));
+        reply_error(channel, request,
+                    slice_from(channel->has_lapsed ? "{\"reason\":\"stale\",\"lapsed\":true}"
+                                                   : "{\"reason\":\"stale\"}"));
         return;
     }
     const struct json *url = json_get(request->payload, "url");

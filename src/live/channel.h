@@ -28,6 +28,7 @@ struct channel {
      * or NULL. */
     char *token;
     bool is_joined_once;    /* a join has succeeded */
+    bool has_lapsed;        /* the host has refused a session that can be renewed */
     bool wants_gzip;        /* the latest join has asked for a compressed reply */
     uint8_t language;       /* of that join; also for the second topic */
     bool has_second;        /* the second topic is joined */

@@ -169,6 +169,8 @@ struct page_host {
                                      struct buf *text);
     /* Appends the JSON members that describe the session's push subscription. May be NULL. */
     void (*add_device)(void *owner, const struct session *session, struct buf *out);
+    /* Appends the members' URLs for this page, separated by blanks. May be NULL. */
+    void (*add_nodes)(void *owner, struct channel *channel, struct buf *out);
 
     /* ---- presence ---- */
     void (*typing)(void *owner, struct live *live);

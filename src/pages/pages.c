@@ -171,12 +171,12 @@ static bool is_host_source(struct slice address)
 }
 
 /* If the policy cannot contain a node's address, it allows the scheme for all hosts. */
-static void add_nodes(struct buf *out, struct slice nodes, const char *plain, const char *tls)
+static void add_nodes(struct buf *out, struct slice nodes)
 {
     while (nodes.len > 0) {
         struct slice url = slice_cut(&nodes, ' '), address = address_of(url);
         if (address.len == 0) continue;
-        markup_add(out, slice_starts(url, slice_of("https://")) ? tls : plain);
+        markup_add(out, slice_starts(url, slice_of("https://")) ? " https:" : " http:");
         if (!is_host_source(address)) continue;
         markup_add(out, "//");
         buf_add(out, address);
@@ -205,12 +205,12 @@ void pages_csp(struct buf *out, struct slice nodes, const char *nonce, bool form
     if (nonce != NULL) buf_printf(out, " 'nonce-%s'", nonce);
     /* A page whose own node has died gets and sends files at another one. */
     markup_add(out, "; img-src 'self' data: blob:");
-    add_nodes(out, nodes, " http:", " https:");
+    add_nodes(out, nodes);
     markup_add(out, "; media-src 'self' blob:");
-    add_nodes(out, nodes, " http:", " https:");
+    add_nodes(out, nodes);
+    /* It also moves to nodes that join later, and those may have any address. */
     markup_add(out, "; connect-src 'self'");
-    add_nodes(out, nodes, " ws:", " wss:");
-    add_nodes(out, nodes, " http:", " https:");
+    if (nodes.len > 0) markup_add(out, " ws: wss: http: https:");
     markup_add(out, "; manifest-src 'self'; font-src 'none'; base-uri 'none'; form-action 'self'");
     add_exact_nodes(out, nodes, ""); /* it also posts its forms there */
     if (forms_leave) markup_add(out, " https: http:");

@@ -464,13 +464,23 @@ static void on_quotes(struct live_event *event)
 
 /* ---- events that are answered at once ---- */
 
+/* Replies with all that the page needs to move to another node. */
 static void on_resume_token(struct live_event *event)
 {
-    const struct live_host *host = event->channel->host;
-    LOCAL_BUF(token, TOKEN_MAX);
-    token_add_resume(&token, &page_host(host)->keys, event->channel->session,
-                     host->wall_ms(host->owner) / 1000);
-    answer_text(event, "token", buf_slice(&token), NULL);
+    struct channel *channel = event->channel;
+    const struct page_host *host = page_host(channel->host);
+    int64_t now_s = channel->host->wall_ms(channel->host->owner) / 1000;
+    LOCAL_BUF(nodes, NODE_URLS_MAX);
+    LOCAL_BUF(response, REPLY_MAX + 2 * NODE_URLS_MAX);
+    if (host->add_nodes != NULL) host->add_nodes(host->owner, channel, &nodes);
+    buf_add(&response, slice_of("{\"token\":\""));
+    token_add_resume(&response, &host->keys, channel->session, now_s);
+    buf_add(&response, slice_of("\",\"origin_token\":\""));
+    token_add_origin(&response, &host->keys, &page_socket_of(channel)->origin, now_s);
+    buf_add_char(&response, '"');
+    json_add_text(&response, "nodes", buf_slice(&nodes));
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
 }
 
 static void on_file_token(struct live_event *event)

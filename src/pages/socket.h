@@ -7,6 +7,13 @@
 
 extern const struct live_app chat_app;
 
+enum { NODE_URLS_MAX = 2 * MEMBERS_MAX * (URL_MAX + 1) }; /* bytes; a member has up to two */
+
+struct node_naming {        /* how a browser has named this node */
+    const char *local_name; /* see origin_local_name; NULL = by another name */
+    bool by_address;        /* by its IP address */
+};
+
 struct page_socket {
     struct channel channel;    /* first, so that page_socket_of works */
     uint8_t csrf[16];          /* the csrf id that the WebSocket was opened with */
@@ -19,7 +26,9 @@ struct page_socket {
     /* ---- from the host ---- */
     char cluster[OVERVIEW_CLUSTER]; /* as in struct overview */
     bool is_of_other_cluster;       /* the page must be loaded again, so it cannot join */
+    struct origin_id origin;        /* of the page */
     /* ---- for the host ---- */
+    struct node_naming naming;
     struct page_socket *next, *prev;
     struct sender_id proxy_user; /* whom a proxy named when the WebSocket was opened */
     bool has_proxy_user;

@@ -152,8 +152,7 @@ static void post_message(struct request_context *ctx, const struct http_request 
 
 static bool is_own_origin(const struct request_context *ctx, const struct http_request *request)
 {
-    struct slice origin = http_header_get(request, "Origin");
-    return origin.len == 0 || access_allows(ctx->api, request, origin);
+    return http_header_get(request, "Origin").len == 0 || access_allows_moved(ctx->api, request);
 }
 
 bool site_has_csrf(const struct request_context *ctx, const struct params *params,

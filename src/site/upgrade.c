@@ -83,7 +83,7 @@ int site_upgrade(const struct api *api, const struct conn *conn, const struct ht
     if (!slice_is(request->path, "/live/websocket")) return 404;
     if (!http_query_get(request, "vsn", &value) || !slice_is(buf_slice(&value), "2.0.0"))
         return 400;
-    if (!access_allows(api, request, origin)) {
+    if (!access_allows_moved(api, request)) {
         log_rejected(request, origin);
         return 403;
     }

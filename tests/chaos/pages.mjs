@@ -30,9 +30,6 @@ function read(rooms) {
 const numberOf = text => Number([...document.querySelectorAll('#messages > li')]
   .findLast(item => item.textContent.includes(text))?.id.slice(2) ?? 0);
 
-/* Runs in a page. Is this text still waiting for Enter, on a page whose script has started? */
-const isInBox = text => !!window.liveSocket && document.querySelector('#compose').value.trim() === text;
-
 class Person {
   count = 0;
 
@@ -54,16 +51,11 @@ class Person {
       await this.enter(pageRooms.find(room => room !== this.room));
     const id = `@${others[Math.floor(random() * others.length)]} ${sub}x0-${seq}.`;
     const record = { op: 'send', id, c: sub, seq, sub, try: 1 };
-    // After a change of members, an idle page reloads itself. Keys of that moment reach no page.
-    await until('the box has the text', async () => {
-      await tab.box.fill(id);
-      return await tab.text === id;
-    }, 120_000);
+    await tab.box.fill(id, { timeout: 120_000 });
     history.add({ ...record, type: 'invoke' });
+    await tab.box.press('Enter', { timeout: 120_000 });
     let number = 0;
     while (number === 0 && !this.isGone) {
-      if (await tab.page.evaluate(isInBox, id).catch(() => false))
-        await tab.box.press('Enter').catch(() => {});
       await pause(POLL_MS);
       number = await tab.page.evaluate(numberOf, id).catch(() => 0); // the page may be reloading
     }
@@ -110,8 +102,8 @@ function startOf(all, tables) {
 export class Pages {
   static async open({ cluster, history, ...shared }) {
     const pages = Object.assign(new Pages(), { cluster, people: [] });
-    // A node can die while a page reloads itself. Without HTTPS the browser then shows its error
-    // page. Chromium retries that by itself, but its headless shell does not.
+    // A page of 0.7.0 reloads itself, and its node can die meanwhile. Without HTTPS the browser then
+    // shows its error page. Chromium retries that by itself, but its headless shell does not.
     pages.browser = await Browser.start({ kind: 'chromium', isWhole: true });
     for (const [seq, room] of pageRooms.entries()) {
       const record = { op: 'send', id: room, c: 'host', seq, sub: 'a0', try: 1 };

@@ -126,7 +126,7 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
                         "https://b/assets/; style-src 'self' 'nonce-N'; "
                         "img-src 'self' data: blob: http://a:1 https://b; "
                         "media-src 'self' blob: http://a:1 https://b; "
-                        "connect-src 'self' ws://a:1 wss://b http://a:1 https://b; "
+                        "connect-src 'self' ws: wss: http: https:; "
                         "manifest-src 'self'; font-src 'none'; base-uri 'none'; form-action 'self' "
                         "http://a:1 https://b; frame-ancestors 'none'");
 
@@ -136,8 +136,13 @@ static void the_policy_allows_the_nodes_sockets_and_nothing_else(void **state)
               slice_of("http://[::1]:4000 https://tea_1 http://tea..x http://tea.:4 http://b.c"),
               NULL, false);
     assert_non_null(
-        strstr(text_of(&out), "connect-src 'self' ws: wss: ws: ws: ws://b.c http: https: "));
+        strstr(text_of(&out), "img-src 'self' data: blob: http: https: http: http: http://b.c; "));
     assert_non_null(strstr(text_of(&out), "form-action 'self' http://b.c; "));
+
+    /* Behind a proxy, a page has only its own address. */
+    buf_reset(&out);
+    pages_csp(&out, slice_of(""), NULL, false);
+    assert_non_null(strstr(text_of(&out), "connect-src 'self'; "));
     buf_close(&out);
 }
 

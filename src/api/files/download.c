@@ -73,6 +73,8 @@ static void add_policies(struct buf *out, const struct request_context *ctx, enu
     /* Another member may be another site. Only its pages have a reader's token. */
     buf_printf(out, "Cross-Origin-Resource-Policy: %s\r\n",
                ctx->caller.has_reader_token ? "cross-origin" : "same-site");
+    /* A page that is older than this member may show its pictures only as copies. */
+    if (ctx->caller.has_reader_token) buf_add(out, slice_of("Access-Control-Allow-Origin: *\r\n"));
     /* A copy in the browser's cache would outlive the reader's access, and the message. An emoji is
      * for everybody, and its path names its content. */
     buf_printf(out, "Cache-Control: private, %s\r\nAccept-Ranges: bytes\r\n",

@@ -8,9 +8,9 @@
 enum { TOKEN_VERSION = 1, ID_SIZE = 16, FUTURE_MAX_S = 24 * 3600 };
 
 static const char *const kinds[TOKEN_KINDS] = {
-    "livetea cookie",  "livetea session", "livetea csrf",        "livetea resume",
-    "livetea ticket",  "livetea upload",  "livetea file reader", "livetea app",
-    "livetea address", "livetea reset",   "livetea unsubscribe"};
+    "livetea cookie", "livetea session", "livetea csrf",   "livetea resume",
+    "livetea origin", "livetea ticket",  "livetea upload", "livetea file reader",
+    "livetea app",    "livetea address", "livetea reset",  "livetea unsubscribe"};
 
 /* The session and csrf ids of logins begin with this. It is so long that no random id ever does. */
 static const uint8_t login_mark[8] = {'a', ' ', 'l', 'o', 'g', 'i', 'n', ':'};
@@ -271,4 +271,35 @@ bool token_read_csrf(uint8_t csrf[16], const struct token_keys *keys, struct sli
     bool good = token_open(&bytes, &payload, TOKEN_CSRF, keys, token) && payload.len == ID_SIZE;
     if (good) memcpy(csrf, payload.at, ID_SIZE);
     return good;
+}
+
+struct origin_id origin_id_of(struct slice origin)
+{
+    struct origin_id id;
+    uint8_t digest[SHA256_SIZE];
+    crypto_sha256(digest, &origin, 1);
+    memcpy(id.bytes, digest, sizeof id.bytes);
+    return id;
+}
+
+void token_add_origin(struct buf *out, const struct token_keys *keys,
+                      const struct origin_id *origin, int64_t now_s)
+{
+    LOCAL_BUF(payload, TOKEN_MAX);
+    wire_put_u64(&payload, (uint64_t)now_s);
+    buf_append(&payload, origin->bytes, sizeof origin->bytes);
+    token_add(out, TOKEN_ORIGIN, keys, buf_slice(&payload));
+}
+
+bool token_is_for_origin(const struct token_keys *keys, struct slice token, struct slice origin,
+                         int64_t now_s)
+{
+    struct slice payload;
+    LOCAL_BUF(bytes, TOKEN_MAX);
+    if (!token_open(&bytes, &payload, TOKEN_ORIGIN, keys, token)) return false;
+    struct wire wire = wire_of(payload);
+    int64_t issued_s = (int64_t)wire_get_u64(&wire);
+    struct origin_id id = origin_id_of(origin);
+    return issued_s >= now_s - TOKEN_AGE_MAX_S && issued_s <= now_s + FUTURE_MAX_S &&
+           slice_equal(wire.rest, slice_make(id.bytes, sizeof id.bytes));
 }

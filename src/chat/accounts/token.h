@@ -8,6 +8,8 @@
  *            it only in its script's memory
  *   csrf     in a meta element and each form, sent with the WebSocket's upgrade and with forms: the
  *            browser's csrf id
+ *   origin   says that a node has accepted the page's Origin. A page may outlive the member that
+ *            served it, and nodes that start later do not know that member's URL
  *
  * Each is base64url without padding, up to TOKEN_MAX characters. A text is its length in one byte,
  * then its bytes, and numbers are little-endian:
@@ -17,6 +19,7 @@
  *                     | for an account: its id 16, the session's number u64 | code 32
  *   resume            version u8 = 1 | renewed u64, s since 1970 | the rest of a session token
  *   csrf              version u8 = 1 | csrf id 16 | code 32
+ *   origin            version u8 = 1 | issued u64, s since 1970 | origin id 16 | code 32
  *
  * The code is an HMAC-SHA-256 over everything before it. Its key is HMAC-SHA-256(secret, "livetea
  * cookie", "livetea session" and so on), so one kind cannot be used as another. Two secrets
@@ -60,6 +63,7 @@ enum token_kind {
     TOKEN_SESSION,
     TOKEN_CSRF,
     TOKEN_RESUME,
+    TOKEN_ORIGIN,
     TOKEN_TICKET, /* this and the next two: file_tokens.h */
     TOKEN_UPLOAD,
     TOKEN_READER,
@@ -116,6 +120,17 @@ void token_add_resume(struct buf *out, const struct token_keys *keys, const stru
 /* The token is valid for RESUME_TOKEN_S, however old its page is. */
 bool token_read_resume(struct session *session, const struct token_keys *keys, struct slice token,
                        int64_t now_s);
+
+struct origin_id { /* the start of the SHA-256 of an Origin header */
+    uint8_t bytes[16];
+};
+
+struct origin_id origin_id_of(struct slice origin);
+void token_add_origin(struct buf *out, const struct token_keys *keys,
+                      const struct origin_id *origin, int64_t now_s);
+/* Is this a token for that Origin header? It is valid for TOKEN_AGE_MAX_S. */
+bool token_is_for_origin(const struct token_keys *keys, struct slice token, struct slice origin,
+                         int64_t now_s);
 
 /* ---- for other kinds ---- */
 

@@ -7,6 +7,7 @@
 #include "node/worker/devices.h"
 #include "node/worker/history.h"
 #include "node/worker/linked.h"
+#include "node/worker/node_urls.h"
 #include "node/worker/rooms.h"
 #include "node/worker/submit.h"
 #include "node/worker/tasks.h"
@@ -240,6 +241,11 @@ static void host_add_device(void *thread, const struct session *session, struct 
     devices_add_state(out, thread, &session->principal.id, session->number);
 }
 
+static void host_add_nodes(void *thread, struct channel *channel, struct buf *out)
+{
+    node_urls_add(out, thread, page_socket_of(channel)->naming);
+}
+
 static uint64_t host_linked(void *owner, const struct principal *principal, struct slice room,
                             uint64_t number, const struct stamp *stamp)
 {
@@ -283,4 +289,5 @@ void page_requests_offer(struct page_host *host)
     host->is_sent = host_is_sent;
     host->scheduled = host_scheduled;
     host->add_device = host_add_device;
+    host->add_nodes = host_add_nodes;
 }

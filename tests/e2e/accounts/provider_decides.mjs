@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { setHidden } from '../../lib/background.mjs';
 import { json, request } from '../../lib/http.mjs';
 import { goOffline } from '../../lib/offline.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
@@ -482,15 +483,19 @@ describe('in a browser, with oidc-provider and two nodes', { skip: needsClock },
     assert.equal((await team.withPassword('nils')).status, 401);
   });
 
-  test('an open page renews its session by itself, through the service worker, and keeps its draft', async () => {
+  test('a page renews its session once nobody is at it, through the service worker, and keeps its draft', async () => {
     tab.expectsLoss();
     await tab.hasWorker();
     await tab.type('half a thought');
     const { loads } = tab;
     await team.configure({ allow, env: shifted('+3d') });
+    await tab.page.locator('.lost', { hasText: 'Your login has ended.' }).waitFor();
+    await tab.page.keyboard.type(', and more');
+    assert.equal(tab.loads, loads);
+    await setHidden(tab, true);
     await until('the page has loaded again', () => tab.loads > loads, 30_000);
     await tab.connected(30_000);
     assert.equal(await tab.path(), '/lobby');
-    await until('the draft is back', async () => await tab.page.inputValue('#compose') === 'half a thought');
+    await until('the draft is back', async () => await tab.page.inputValue('#compose') === 'half a thought, and more');
   });
 });

@@ -153,7 +153,6 @@ test('a node that is added never looks like one that has crashed', limit, async 
   const [watcher] = await cluster.followers();
   const tab = await browser.visit(watcher.url, '/-/cluster');
   const seen = tab.received.length, node = await cluster.startNode();
-  await tab.page.evaluate('livetea.Reload.WAITING_MS = Infinity');
   await admit(cluster, node);
   await card(tab, node).getByText('follower').waitFor();
   const frames = JSON.stringify(tab.received.slice(seen));

@@ -287,16 +287,22 @@ function growthTest(way, kind) {
     await tab.type('unsent');
     await network.addMachine();
     await network.addMachine();
-    await until('the page knows all three', async () =>
-      (await tab.page.getAttribute('meta[name=nodes]', 'content')).split(' ').length === 3, 30_000);
-    await tab.connected();
-    await tab.mark();
+    await until('the page knows all three', () => tab.received.some(([, , , , { response }]) =>
+      response?.nodes?.split(' ').length === 3), 30_000);
+    await tab.hasAllScripts();
     await first.kill();
-    await tab.box.press('End');
     await tab.type('\na draft');
     await tab.sees('unsent');
     assert.notEqual(await network.nodeOf(tab), first);
     assert.deepEqual([(await tab.texts()).slice(1), await tab.text], [['unsent'], 'a draft']);
+
+    // The page's policy allows no pictures from these nodes.
+    tab.expected.push(/violates the following Content.Security.Policy directive: "img-src|\(img-src\)/);
+    const kari = new Sender(tab);
+    await kari.choose(sample('shot.png', png(64, 48), 'image/png'));
+    await kari.enter(' with a picture');
+    await until('the picture is shown', () => tab.page.evaluate(
+      () => document.querySelector('#messages .files img')?.naturalWidth > 0), 20_000);
     await tab.assertSamePage();
   });
 }
@@ -310,7 +316,7 @@ else if (apart(import.meta.url)) {
     describe(`firefox, ${way}`, onlyInAll, () => pageTests(way, 'firefox'));
   }
   for (const way of ['behind Caddy with a name for each machine', 'directly']) {
-    describe(`chromium, ${way}, as it grows`, way === 'directly' ? onlyInRelease : {}, () => growthTest(way, 'chromium'));
+    describe(`chromium, ${way}, as it grows`, () => growthTest(way, 'chromium'));
     describe(`firefox, ${way}, as it grows`, onlyInRelease, () => growthTest(way, 'firefox'));
   }
   describe('patience', patienceTests);

@@ -63,6 +63,18 @@ test('beside a thread, they reach the box of the thread', limit, async () => {
   assert.deepEqual([await tab.page.inputValue('#reply'), await tab.text], ['Yes, please', '']);
 });
 
+test('they go on where a draft ends, and Enter sends', limit, async () => {
+  const tab = await visit('/early', { name: 'Mei' });
+  await tab.type('sounds go');
+  await beforeScript(tab, async () => {
+    await tab.page.reload({ waitUntil: 'commit' });
+    await typeOnSight(tab, 'textarea#compose', 'od\nok\nand th');
+  });
+  await tab.page.keyboard.type('en');
+  await tab.sees('ok');
+  assert.deepEqual([await tab.texts(), await tab.text], [['sounds good', 'ok'], 'and then']);
+});
+
 test('a phone does not open its keyboard', limit, async () => {
   const tab = await visit('/lobby', { name: 'Maja', hasTouch: true, isMobile: true });
   await tab.drawn();

@@ -1,6 +1,7 @@
 // The choice of language for pages and pushes. The API stays English.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { leaveUnseen } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { View } from '../../lib/phoenix.mjs';
 import { translated } from '../../lib/po.mjs';
@@ -253,8 +254,10 @@ test('three people read a room in three languages, also after a failover', limit
   await assertLive(5, { de: 1, ja: 0, ru: 2 });
   for (const tab of Object.values(tabs)) await tab.assertSamePage();
 
-  // Without the choice, the page that has moved returns to its browser's language.
+  // Without the choice, the page returns to its browser's language once nobody sees it.
+  await cluster.nodes[0].start().ready();
   await call('Mei', 'PATCH /api/me', { language: '' });
+  await leaveUnseen(tabs.ja);
   await shows(tabs.ja, '#send', 'Send');
   await tabs.ja.connected();
   assert.equal(await tabs.ja.page.inputValue('#compose'), 'half a thought');

@@ -56,3 +56,37 @@ for (const [word, cause] of Object.entries(causes)) {
     await page.close();
   });
 }
+
+// The stock client would reload the page in both cases.
+const breaks = {
+  'a request that is never answered': async page => {
+    await page.evaluate(lose, 'read');
+    await causes.read(page);
+    await until('the request is lost', () => page.evaluate(() => window.hasLost));
+    await page.clock.fastForward(PUSH_TIMEOUT_MS);
+  },
+  "a proxy's close with 1000": page =>
+    page.evaluate(() => {
+      const { conn } = window.liveSocket.socket;
+      const { onclose } = conn;
+      conn.onclose = () => onclose({ code: 1000 });
+      conn.close();
+    }),
+};
+
+for (const [name, cause] of Object.entries(breaks)) {
+  test(`after ${name}, a page connects again without a reload`, limit, async () => {
+    const tab = await browser.tab({ isPatient: true });
+    const { page } = tab;
+    tab.expected.push(/Failed to push/);
+    await page.clock.install();
+    await tab.takeName(cluster.nodes[0].url, 'Kari');
+    await tab.open(`${cluster.nodes[0].url}/lobby`);
+    await tab.mark();
+    await cause(page);
+    await until('it has another socket', async () => (await tab.sockets())[1]?.opened);
+    await tab.say(name);
+    await tab.assertSamePage();
+    await page.close();
+  });
+}

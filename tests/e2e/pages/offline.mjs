@@ -221,6 +221,25 @@ describe('clicks', () => {
     assert.deepEqual([await copiesOf('typed on the copy', 'design'), await copiesOf('typed on the copy')], [1, 0]);
   });
 
+  for (const hasApi of [true, false]) {
+    test(`Back's menu waits for its entry, ${hasApi ? 'with' : 'without'} the Navigation API`, limit, async () => {
+      const tab = await visit('/-/threads', { base: plainUrl }), { page } = tab;
+      if (!hasApi) await page.addInitScript(() => Object.defineProperty(window, 'navigation', { value: undefined }));
+      await tab.open(`${plainUrl}/lobby`);
+      for (const path of ['/design', '/-/threads', '/-/later', '/ops']) {
+        await page.locator(`.side a[href="${path}"]`).click();
+        await reaches(tab, plainUrl + path);
+      }
+      await lose(tab);
+      await page.evaluate(() => history.go(-4));
+      await page.locator('[data-wish="/lobby"]').waitFor();
+      await reaches(tab, `${plainUrl}/ops`);
+      mend(one);
+      await page.locator('#log[data-room="/lobby"]').waitFor();
+      await reaches(tab, `${plainUrl}/lobby`);
+    });
+  }
+
   test('Back without a connection adds no entry to the history', limit, async () => {
     const tab = await visit('/lobby', { base: plainUrl }), { page } = tab;
     for (const path of ['/design', '/ops']) {

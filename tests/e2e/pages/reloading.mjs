@@ -1,12 +1,15 @@
-// A page of another release reloads itself when it is idle. The test makes such a page by changing
-// the release in its script. upgrades/old_pages.mjs has the real releases.
+// A page of another release reloads while it is hidden, or in place of a change of room. The test
+// makes such a page by changing the release in its script. typing.mjs and upgrades/old_pages.mjs
+// have real releases.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
+import { leaveUnseen, setHidden } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { png } from '../../lib/file_sender.mjs';
-import { admit } from '../../lib/members.mjs';
-import { addPerson, must, password, startTeam } from '../../lib/team.mjs';
+import { request } from '../../lib/http.mjs';
+import { admit, remove, transferTo } from '../../lib/members.mjs';
+import { addPerson, addRooms, must, password, startTeam } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
 
@@ -25,11 +28,10 @@ afterEach(() => browser.closeTabs());
 after(() => tearDown(browser, cluster), limit);
 
 const post = (text, more) => must(node, 'POST /api/rooms/lobby/messages', ola, { text, ...more });
-const hasten = (tab, idleMs = 0) => tab.page.evaluate(`livetea.Reload.IDLE_MS = ${idleMs}`);
 const offer = tab => tab.page.locator('#updated');
 
-/* Opens an outdated page, which is not idle before `hasten`. Its next load is current, unless it
- * `staysOld`. If it `hasScripts`, some node still has the rarely used scripts of its release. */
+/* Opens an outdated page. Its next load is current, unless it `staysOld`. If it `hasScripts`, some
+ * node still has the rarely used scripts of its release. */
 async function visitOutdated(path, { staysOld = false, hasScripts = true } = {}) {
   const tab = await browser.tab({ isNew: true });
   const { page } = tab;
@@ -41,7 +43,7 @@ async function visitOutdated(path, { staysOld = false, hasScripts = true } = {})
     if (tab.loads > 0 && !staysOld) return route.continue();
     const release = await page.locator('meta[name=release]').getAttribute('content');
     const script = (await (await route.fetch()).text()).replaceAll(release, '1');
-    const body = `${script};Object.assign(livetea.Reload, { IDLE_MS: 1e15, CHECK_MS: 50, RETRY_MS: 50 })`;
+    const body = `${script};Object.assign(livetea.Reload, { HIDDEN_MS: 0, CHECK_MS: 50, RETRY_MS: 50 })`;
     return route.fulfill({ body, contentType: 'text/javascript' });
   });
   if (hasScripts) {
@@ -55,6 +57,7 @@ async function visitOutdated(path, { staysOld = false, hasScripts = true } = {})
   await tab.open(node.url + path);
   await offer(tab).waitFor();
   await tab.mark();
+  await until('the page has seen the other release', () => tab.probes > 0);
   return tab;
 }
 
@@ -64,9 +67,10 @@ async function reloads(tab) {
 }
 
 async function stays(tab) {
-  await hasten(tab);
+  const { probes } = tab;
+  await leaveUnseen(tab);
   await pause(CHANCE_MS);
-  assert.equal(tab.probes, 0, 'the page has prepared to reload');
+  assert.equal(tab.probes, probes, 'the page has prepared to reload');
   await tab.assertSamePage();
 }
 
@@ -78,7 +82,7 @@ async function choose(tab, file) {
 }
 
 test(
-  'it keeps its drafts, an unsent message, and its place in room and thread',
+  'it keeps its drafts, an unsent message, the caret, and its place in room and thread',
   limit,
   async () => {
     const { number: thread } = await post('a question');
@@ -94,6 +98,10 @@ test(
     await page.keyboard.press('Enter');
     await tab.type('a draft');
     await page.fill('#reply', 'half a reply');
+    await tab.box.evaluate(box => {
+      box.focus();
+      box.setSelectionRange(1, 1);
+    });
     const lines = [];
     for (const list of ['#messages', '#replies']) {
       const id = await page.locator(`${list} > li`).nth(20).getAttribute('id');
@@ -114,7 +122,7 @@ test(
     const before = await places();
     assert.ok(!(await tab.texts()).includes('not sent yet'));
 
-    await hasten(tab);
+    await leaveUnseen(tab);
     await reloads(tab);
     await tab.sees('not sent yet');
     assert.equal(await tab.path(), `/lobby/thread/${thread}`);
@@ -123,18 +131,65 @@ test(
     for (const [i, top] of (await places()).entries())
       assert.ok(Math.abs(top - before[i]) < 2, `line ${i} moved from ${before[i]} to ${top}`);
     assert.equal(await offer(tab).count(), 0);
+    await becomes(() => tab.hasFocus(), true);
+    await page.keyboard.type(' long');
+    assert.equal(await tab.text, 'a long draft');
   },
 );
 
-test('it waits while the person types', limit, async () => {
+test('it stays while somebody sees it, or has only just left it', limit, async () => {
   const tab = await visitOutdated('/lobby');
-  const text = 'the kettle is on, and the tea is nearly ready for all of you';
-  await tab.type('So ');
-  await hasten(tab, 3000);
-  await tab.page.keyboard.type(text, { delay: 80 });
+  await tab.page.evaluate(() => {
+    const { now } = Date;
+    Date.now = () => now() + 60_000;
+    window.livetea.Reload.HIDDEN_MS = 15_000;
+  });
+  await pause(CHANCE_MS);
+  await setHidden(tab, true);
+  await pause(CHANCE_MS);
   await tab.assertSamePage();
+  await leaveUnseen(tab);
   await reloads(tab);
-  assert.equal(await tab.text, `So ${text}`);
+});
+
+/* Holds the request with which a change of room makes sure that its page can be loaded. */
+async function holdProbe(tab, path) {
+  const probe = new Promise(resolve => {
+    tab.page.route(node.url + path, resolve, { times: 1 });
+  });
+  await tab.page.evaluate('livetea.Reload.CLICK_MS = 60_000');
+  await tab.page.locator(`.side a[href="${path}"]`).click();
+  return probe;
+}
+
+test('a change of room loads it, with the keys that are typed meanwhile', limit, async () => {
+  await addRooms(cluster, 'Kari', ['design']);
+  const tab = await visitOutdated('/lobby');
+  await tab.type('for the lobby');
+  const probe = await holdProbe(tab, '/design');
+  await tab.page.keyboard.type('hello\nand th');
+  await probe.continue();
+  await reloads(tab);
+  await tab.page.keyboard.type('en');
+  await tab.sees('hello');
+  assert.deepEqual([await tab.path(), await tab.text], ['/design', 'and then']);
+  assert.equal(await offer(tab).count(), 0);
+  await tab.page.goBack();
+  await becomes(() => tab.text, 'for the lobby');
+});
+
+test('the room opens without a load if its page cannot be loaded', limit, async () => {
+  await addRooms(cluster, 'Kari', ['ops']);
+  const tab = await visitOutdated('/lobby');
+  tab.expected.push(/ERR_FAILED/);
+  const probe = await holdProbe(tab, '/ops');
+  await tab.page.keyboard.type('hello\nand th');
+  await probe.abort();
+  await tab.page.locator('#log[data-room="/ops"]').waitFor();
+  await tab.page.keyboard.type('en');
+  await tab.sees('hello');
+  await becomes(() => tab.text, 'and then');
+  await tab.assertSamePage();
 });
 
 test('it waits for a chosen file, and for its upload', limit, async () => {
@@ -158,11 +213,6 @@ test('it waits for a chosen file, and for its upload', limit, async () => {
 
 const escape = page => page.keyboard.press('Escape');
 const obstacles = {
-  'a selection': [
-    '/lobby',
-    page => page.locator('.head h1').selectText(),
-    page => page.evaluate(() => getSelection().empty()),
-  ],
   'a dialog': ['/lobby', page => page.keyboard.press('Control+k'), escape],
   'a menu': ['/lobby', page => page.locator('.head [popovertarget]').first().click(), escape],
   'text in a form': [
@@ -189,48 +239,43 @@ test('the settings only offer to reload', limit, async () => {
   assert.equal(await offer(tab).count(), 0);
 });
 
-test('a page that nobody attends still counts as away afterwards', limit, async () => {
-  const tab = await visitOutdated('/lobby');
-  const { page } = tab;
-  const isAway = () => tab.named('look').at(-1)?.[4].away;
-  await becomes(isAway, false);
-  await page.evaluate(() => {
-    const { now } = Date;
-    Date.now = () => now() + 200_000;
-  });
-  await hasten(tab);
-  await reloads(tab);
-  tab.sent.length = 0;
-  await tab.backSince(await tab.cut());
-  await becomes(isAway, true);
-  await page.mouse.move(400, 300);
-  await becomes(isAway, false);
-});
-
 test(
   'it reloads once for a release, although a proxy brings the old script again',
   limit,
   async () => {
     const tab = await visitOutdated('/lobby', { staysOld: true });
-    await hasten(tab);
+    await leaveUnseen(tab);
     await reloads(tab);
     await offer(tab).waitFor();
     await tab.mark();
     const { probes } = tab;
-    await hasten(tab);
+    await leaveUnseen(tab);
     await until('the page has looked three times', () => tab.probes >= probes + 3);
     await tab.assertSamePage();
   },
 );
 
-test('it runs no script of another release, and a click for one reloads it', limit, async () => {
+test('it runs no script of another release, and says so after a click', limit, async () => {
   const tab = await visitOutdated('/lobby', { hasScripts: false });
   const refused = tab.page.waitForResponse(/rare_forward\.js/);
   await tab.page.locator('#messages > li').last().hover();
   await tab.page.getByRole('button', { name: 'More actions' }).click();
   await tab.page.getByRole('menuitem', { name: 'Forward' }).click();
   assert.equal((await refused).status(), 404);
-  await reloads(tab);
+  await offer(tab).getByText('Your last click needs the new version.').waitFor();
+  if (process.env.LIVETEA_PICTURES)
+    await tab.page.screenshot({ path: `${process.env.LIVETEA_PICTURES}/outdated.png` });
+  await tab.assertSamePage();
+});
+
+test('it loads all its scripts while some node has them', limit, async () => {
+  const tab = await visitOutdated('/lobby');
+  await tab.hasAllScripts();
+  await tab.page.route(/rare_/, route => route.fulfill({ status: 404 }));
+  await tab.page.locator('#messages > li').last().hover();
+  await tab.page.getByRole('button', { name: 'More actions' }).click();
+  await tab.page.getByRole('menuitem', { name: 'Forward' }).click();
+  await tab.page.locator('dialog[open]').waitFor();
 });
 
 test('a file that waits for such a script is sent after the reload', limit, async () => {
@@ -241,7 +286,7 @@ test('a file that waits for such a script is sent after the reload', limit, asyn
   await choose(tab, picture);
   await tab.type('more hills');
   await tab.page.keyboard.press('Enter');
-  await hasten(tab);
+  await leaveUnseen(tab);
   await reloads(tab);
   await tab.page.locator('#messages > li', { hasText: 'more hills' }).locator('.shot').waitFor();
 });
@@ -258,8 +303,9 @@ async function losesNode(tab) {
 test('after a move, it waits until its own address works again', limit, async () => {
   const tab = await visitOutdated('/lobby');
   await losesNode(tab);
-  await hasten(tab);
-  await until('the page has looked three times', () => tab.probes >= 3);
+  const { probes } = tab;
+  await leaveUnseen(tab);
+  await until('the page has looked three times', () => tab.probes >= probes + 3);
   await tab.assertSamePage();
   await node.start().ready();
   await reloads(tab);
@@ -267,26 +313,44 @@ test('after a move, it waits until its own address works again', limit, async ()
   assert.equal(await tab.text, 'a draft');
 });
 
-test('a page that could not reload says that new nodes lack its text', limit, async t => {
+test('a page outlives the only node that it was loaded with', limit, async t => {
   const grown = await startTeam({ nodes: 1 });
   t.after(() => grown.down());
   const [first] = grown.nodes;
   const tab = await browser.visit(first.url, '/lobby', { name: 'Kari', team: grown, isNew: true });
   const { page } = tab;
   tab.expectsLoss().expected.push(/Failed to load resource/);
+  await tab.mark();
   await tab.type('a draft');
-  await page.locator('.find').click();
-  await page.locator('dialog[open]').waitFor();
   const second = await grown.startNode();
   await admit(grown, second);
-  const link = page.locator(`.lost a[target=_blank]:text("${second.name}")`);
-  await link.waitFor({ state: 'attached' });
-  await first.kill();
-  await page.locator('.lost', { hasText: 'do not get what you typed' }).waitFor();
-  await page.keyboard.press('Escape');
-  if (process.env.LIVETEA_PICTURES)
-    await page.screenshot({ path: `${process.env.LIVETEA_PICTURES}/outgrown.png` });
+  await tab.hasAllScripts();
+  await transferTo(grown, second);
+  first.expectedEnd = true;
+  await remove(grown, first.name);
+  await first.ended;
+  // After a restart, the second node knows nothing of the page's origin.
+  await second.stop();
+  const since = Date.now();
+  await second.start().ready();
+  await tab.backSince(since);
+  await tab.assertSamePage();
+
+  // That node takes no form from this page, so the draft stays in this tab.
+  await page.locator('.foot .me').click();
+  const opened = tab.context.waitForEvent('page');
+  await page.getByRole('button', { name: 'Settings', exact: true }).click();
+  await (await opened).waitForURL(`${second.url}/-/settings`);
   assert.equal(await tab.text, 'a draft');
+
+  const { origin_token: token } = tab.received.findLast(frame => frame[4].response?.nodes)[4]
+    .response;
+  const allows = async (origin, shown) =>
+    'access-control-allow-origin' in
+    (await request(`${second.url}/readyz?origin_token=${shown}`, { headers: { origin } })).headers;
+  assert.equal(await allows(first.url, token), true);
+  assert.equal(await allows(first.url, token.slice(0, -2)), false);
+  assert.equal(await allows('http://stranger.example', token), false);
 });
 
 test('a page that was signed with a deleted secret offers to sign in', limit, async () => {

@@ -1,7 +1,9 @@
 // Open pages during a rolling upgrade from 0.7.0, and on the way back. A page of either release
-// works at the nodes of the other, offers to reload, and reloads itself.
+// works at the nodes of the other, offers to reload, and reloads itself. A page of this release
+// waits with that until it is hidden.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { leaveUnseen } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { noOldRelease, programOf } from '../../lib/old_release.mjs';
@@ -20,7 +22,7 @@ const test = story('open pages go through an upgrade from 0.7.0, and back', {
 let cluster, browser, oldPage, newPage;
 after(() => tearDown(browser, cluster), limit);
 
-/* The page reloads itself after this time without input. */
+/* A page of 0.7.0 reloads itself after this time without input. */
 const setIdleTime = (tab, ms) =>
   tab.page.evaluate(time => {
     window.livetea.Reload.IDLE_MS = time;
@@ -35,12 +37,7 @@ async function visit(name, draft) {
   return tab;
 }
 
-/* No node has the page's rarely used scripts any more. */
 async function assertReloads(tab, draft) {
-  const response = tab.page.waitForResponse(/rare_viewer\.js/);
-  await tab.page.evaluate(() => void window.livetea.rare('viewer'));
-  assert.equal((await response).status(), 404);
-  await setIdleTime(tab, 0);
   await until('the page has reloaded itself', () => tab.loads > tab.loadsAtMark);
   await tab.connected();
   await becomes(() => tab.text, draft);
@@ -117,6 +114,10 @@ test('it works after the upgrade, and offers to reload', async () => {
 });
 
 test('it runs no script of this release, and reloads itself', async () => {
+  const response = oldPage.page.waitForResponse(/rare_viewer\.js/);
+  await oldPage.page.evaluate(() => void window.livetea.rare('viewer'));
+  assert.equal((await response).status(), 404);
+  await setIdleTime(oldPage, 0);
   await assertReloads(oldPage, 'oolong');
   await oldPage.close();
 });
@@ -130,5 +131,7 @@ test('a page of this release works on the way back', async () => {
   await use(newPage, 'ceylon', 'a last draft');
 });
 
-test('it runs no script of 0.7.0, and reloads itself', () =>
-  assertReloads(newPage, 'a last draft'));
+test('it reloads itself once it is hidden', async () => {
+  await leaveUnseen(newPage);
+  await assertReloads(newPage, 'a last draft');
+});
