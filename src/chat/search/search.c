@@ -370,6 +370,27 @@ static void take_surnames(struct search *search, struct search_name *sender,
     }
 }
 
+/* An account that the reader cannot see has no effect, or the results would show that it exists. */
+static bool is_a_login(const struct accounts *accounts, const struct account *reader,
+                       const struct search_word *word)
+{
+    LOCAL_BUF(scratch, SEARCH_FOLD_FACTOR * (size_t)NAME_MAX_BYTES);
+    const struct account *account;
+    for (size_t place = 0; (account = accounts_next(accounts, reader, NULL, &place)) != NULL;)
+        if (search_is_login(word, account, &scratch)) return true;
+    return false;
+}
+
+static void find_senders(struct search *search, struct search_names *senders,
+                         const struct account *reader)
+{
+    for (size_t i = 0; i < senders->count; i++) {
+        struct search_name *sender = &senders->all[i];
+        take_surnames(search, sender, reader);
+        sender->is_exact = is_a_login(search->accounts, reader, &sender->word);
+    }
+}
+
 /* Finds the person whom "in:@" means: by a login, or as a mention of this name would. The name may
  * go on in the next words, as in "in:@Mei Chen", and then takes them. Returns NULL if it means
  * nobody, or several people. */
@@ -463,10 +484,8 @@ int search_set_reader(struct search *search, const struct principal *principal,
                            N_("After in:@, write a login, or a name that exactly one person has."));
     }
     set_granted(search, catalog, grant);
-    for (size_t i = 0; i < search->from.count; i++)
-        take_surnames(search, &search->from.all[i], reader);
-    for (size_t i = 0; i < search->not_from.count; i++)
-        take_surnames(search, &search->not_from.all[i], reader);
+    find_senders(search, &search->from, reader);
+    find_senders(search, &search->not_from, reader);
     return 0;
 }
 

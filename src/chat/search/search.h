@@ -2,7 +2,8 @@
  *
  *   tea time          both words, in any order and as parts of words
  *   "tea time"        this phrase, also across line breaks and marks that format it
- *   from:Kari         by this sender: the beginning of a name, or of a word in it, or a login
+ *   from:kari         by the sender with exactly this login or bot's name, if the reader sees one
+ *   from:Nord         otherwise by all with a name, or a word in it, that begins like this
  *   from:"Ola Nord"   the same for several words; an account's name needs no quotes
  *   from:me           by the person who searches
  *   in:lobby          in this room
@@ -52,6 +53,7 @@ struct search_names { /* the values of one filter */
         struct search_word word; /* a sender's name; or a room's key, which is not folded */
         size_t next_word;        /* index of the word after it, which may be a surname */
         bool is_me;
+        bool is_exact; /* it is a login or a bot's name, so it matches no other name's beginning */
     } all[SEARCH_NAMES_MAX];
 };
 
@@ -133,6 +135,9 @@ bool search_is_granted(const struct search *search, struct slice room);
 
 /* Appends a text, folded as the word was that is compared with it. */
 void search_fold(struct buf *out, const struct search_word *word, struct slice text);
+/* Is the word this account's login, its former login, or its name as a bot? Uses `scratch`. */
+bool search_is_login(const struct search_word *word, const struct account *account,
+                     struct buf *scratch);
 /* Does the text have all the words? Uses `scratch`. */
 bool search_has_words(const struct search *search, struct slice text, struct buf *scratch);
 /* Passes on the spellings of the word at this index. If the word matches a text, the folded text

@@ -180,15 +180,27 @@ static bool begins_a_word(struct slice name, struct slice wanted)
     return false;
 }
 
-static bool is_by(const struct accounts *accounts, const struct event *event,
-                  const struct search_word *from, struct buf *scratch)
+bool search_is_login(const struct search_word *word, const struct account *account,
+                     struct buf *scratch)
 {
+    if (!account_is_bot(account))
+        return slice_is(word->text, account->login) || slice_is(word->text, account->former_login);
+    buf_reset(scratch);
+    search_fold(scratch, word, slice_from(account->login));
+    return slice_equal(buf_slice(scratch), word->text);
+}
+
+static bool is_by(const struct accounts *accounts, const struct event *event,
+                  const struct search_name *sender, struct buf *scratch)
+{
+    const struct search_word *from = &sender->word;
     struct author author = accounts_author(accounts, event);
     const struct account *account = accounts_find(accounts, &event->sender_id);
-    if (slice_equal(author.login, from->text)) return true;
-    if (account != NULL && slice_is(from->text, account->former_login)) return true;
+    if (account != NULL && search_is_login(from, account, scratch)) return true;
     buf_reset(scratch);
     search_fold(scratch, from, author.name);
+    /* A program had no account before it got its token, but it had the same name. */
+    if (sender->is_exact) return account == NULL && slice_equal(buf_slice(scratch), from->text);
     if (begins_a_word(buf_slice(scratch), from->text)) return true;
     if (!from->is_bare || text_is_ascii(buf_slice(scratch))) return false;
     buf_reset(scratch);
@@ -241,7 +253,7 @@ static bool is_by_one(const struct search *search, const struct search_names *se
     for (size_t i = 0; i < senders->count; i++) {
         const struct search_name *sender = &senders->all[i];
         if (sender->is_me ? sender_id_equal(&event->sender_id, &search->me)
-                          : is_by(search->accounts, event, &sender->word, scratch))
+                          : is_by(search->accounts, event, sender, scratch))
             return true;
     }
     return false;

@@ -171,6 +171,10 @@ test('search does not confirm a hidden login or surname', async () => {
   await until('the message is found', async () => (await search('gus', 'from:Kim Moe'))[2] === 1);
   await assertHidden('Lee', 'Moe', (who, name) => search(who, `from:Kim ${name}`));
   await assertHidden('klee', 'kmoe', (who, name) => search(who, `tea in:@${name}`));
+  // Both words begin "Park", and only a reader who sees the bot gets its messages alone.
+  await operate(cluster, 'POST /api/bots', { name: 'par' });
+  for (const filter of ['from:', '-from:'])
+    await assertHidden('par', 'pa', (who, name) => search(who, `Moe ${filter}${name}`));
 });
 
 test('the Web API marks guests as restricted, and does not take their tokens', async () => {

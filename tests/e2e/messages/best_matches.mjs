@@ -170,6 +170,33 @@ test('a name finds its mentions, and its conversation', limit, async () => {
   assert.deepEqual(await texts('-in:@Mei Chen from:Kari Nordmann lunch'), ['lunch mei']);
 });
 
+test("an exact login or bot's name means that sender alone", limit, async () => {
+  const cindy = await addPerson(cluster, 'cindy', { name: 'Cindy Kari Ci' });
+  const { token: builds } = await must(node, 'POST /api/bots', kari, { name: 'Cin' });
+  for (const [name, token] of Object.entries({ cindy, builds, bot, kari }))
+    await say(token, 'lobby', `teapot ${name}`);
+  for (const [filter, ...names] of [
+    ['-from:ci', 'builds', 'cindy', 'kari'],
+    ['from:CI', 'bot'],
+    ['from:"cin"', 'builds'],
+    ['from:@kari', 'kari'],
+    ['from:Kari Ci', 'cindy'],
+    ['from:kar', 'cindy', 'kari'],
+    ['from:c', 'bot', 'builds', 'cindy'],
+  ]) {
+    const expected = names.map(name => `teapot ${name}`);
+    for (const sort of ['newest', 'best'])
+      assert.deepEqual((await texts(`teapot ${filter}`, { sort })).sort(), expected, filter);
+  }
+  assert.equal(rowsOf(await page('teapot from:ci')), 1);
+  assert.match((await cli('teapot', 'from:ci')).out, /^.*teapot bot\n$/);
+  const { messages } = await assistant.call('search_messages', { query: 'teapot from:ci' });
+  assert.equal(messages.length, 1);
+
+  await must(node, 'DELETE /api/bots/Cin', kari);
+  assert.deepEqual(await texts('teapot from:cin'), ['teapot builds']);
+});
+
 test('both logins of a renamed person find their messages and mentions', limit, async () => {
   const ola = await addPerson(cluster, 'oberg', { name: 'Ola Lund' });
   await say(ola, 'lobby', 'my samovar');
