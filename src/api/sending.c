@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "node/worker/history.h"
+#include "node/worker/submit.h"
 
 struct sending {
     struct request_context *ctx;
@@ -16,6 +17,7 @@ struct sending {
     /* A message that was sent before may not be in the store yet, so that only its number is known.
      * This is the highest such number. */
     uint64_t incomplete;
+    struct submit_queue queue;
     struct sending_slot slots[];
 };
 
@@ -26,6 +28,11 @@ struct sending_slot *sending_begin(struct request_context *ctx, size_t count, bo
     for (size_t i = 0; i < count; i++)
         sending->slots[i].sending = sending;
     return sending->slots;
+}
+
+struct submit_queue *sending_queue(const struct sending_slot *slot)
+{
+    return &slot->sending->queue;
 }
 
 static void complete(struct request_context *ctx, struct outcome *outcome)

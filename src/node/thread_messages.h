@@ -118,6 +118,9 @@ struct command_msg { /* MSG_COMMAND, MSG_RESPONSE */
     uint8_t language;
     void (*on_outcome)(void *owner, const struct command *command, const struct outcome *outcome);
     void *owner;
+    struct submit_queue *queue;      /* in which it waits for its turn (submit.h); or NULL */
+    struct command_msg *prev, *next; /* in that queue */
+    bool is_ready;                   /* it waits only for earlier commands of that queue */
     char text[];
 };
 

@@ -1,6 +1,7 @@
 // Several messages in one request. Each has its own id, checks and rate limit.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { upload } from '../../lib/files.mjs';
 import { assertError } from '../../lib/http.mjs';
 import { addPerson, askOnce, must, operate, startTeam } from '../../lib/team.mjs';
 import { becomes, deadline } from '../../lib/wait.mjs';
@@ -69,6 +70,27 @@ test('messages keep their order, and each counts towards the rate limit', limit,
   );
   assert.ok(Number(answer.headers['retry-after']) >= 1);
   await becomes(() => textsOf(room), texts.slice(0, BURST));
+});
+
+test('replies and messages with files keep their place', limit, async () => {
+  const room = await addRoom({ name: 'mixed' });
+  const file = await upload(node, 'notes.txt', Buffer.from('tea'), { token: kari });
+  const [{ number }] = await send(room, kari, [{ text: 'first' }]);
+  const messages = [
+    { thread: number },
+    { reply_to: number },
+    {},
+    { files: [file.upload] },
+    { reply_to: number + 1000 },
+    { thread: number },
+    {},
+  ].map((members, i) => ({ text: `line ${i}`, id: `mixed-${i}`, ...members }));
+  const results = await send(room, kari, messages);
+  assert.deepEqual(
+    results.map(result => result.error ?? result.number - number),
+    [1, 2, 3, 4, 'no_message', 5, 6],
+  );
+  assert.deepEqual(await send(room, kari, messages), results);
 });
 
 test('a batch has 1 to 100 messages, and nothing else', limit, async () => {
