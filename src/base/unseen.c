@@ -77,10 +77,11 @@ static const struct range arabic_marks[] = {{0x610, 0x61a}, {0x64b, 0x65f}, {0x6
                                             {0x6d6, 0x6dc}, {0x6df, 0x6e4}, {0x6e7, 0x6e8},
                                             {0x6ea, 0x6ed}, {0x898, 0x89f}, {0x8ca, 0x8e1}};
 
+/* The ranges must be sorted. */
 static bool is_among(const struct range *ranges, size_t count, uint32_t point)
 {
-    for (size_t i = 0; i < count; i++)
-        if (point >= ranges[i].first && point <= ranges[i].last) return true;
+    for (size_t i = 0; i < count && point >= ranges[i].first; i++)
+        if (point <= ranges[i].last) return true;
     return false;
 }
 
@@ -88,7 +89,7 @@ static bool is_among(const struct range *ranges, size_t count, uint32_t point)
 
 bool unseen_is(uint32_t point)
 {
-    return point >= unseen[0].first && IS_AMONG(unseen, point);
+    return IS_AMONG(unseen, point);
 }
 
 bool unseen_ignores(uint32_t point)

@@ -34,8 +34,9 @@ bool unseen_has_variant(uint32_t point, uint32_t selector);
 bool unseen_is_part_of_flag(struct slice run);
 
 /* Removes hidden text from the UTF-8 that begins at `start`: tag characters outside those flags,
- * and variation selectors other than one after a character that has variants. No page shows these,
- * but a language model reads them. It also works on the JSON that base/json.h writes.
+ * variation selectors other than one after a character that has variants, and all but two of the
+ * invisible characters in a row. A flag's letters count as one. No page shows these, but a language
+ * model reads them. It also works on the JSON that base/json.h writes.
  *
  * Texts of earlier releases may have them. So never call this while applying a command. */
 void unseen_drop_hidden(struct buf *text, size_t start);

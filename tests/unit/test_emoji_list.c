@@ -9,10 +9,19 @@
 #include "base/emoji_list.h"
 #include "base/json.h"
 #include "base/text.h"
+#include "base/unseen.h"
 #include "chat/chat.h"
+
+static void assert_stays_whole(struct slice emoji)
+{
+    LOCAL_BUF(scratch, emoji.len);
+    if (!slice_equal(unseen_without_hidden(&scratch, emoji), emoji))
+        fail_msg("%.*s loses a character", (int)emoji.len, emoji.at);
+}
 
 static void assert_is_reaction(struct slice emoji)
 {
+    assert_stays_whole(emoji);
     struct buf text;
     buf_init(&text, 1 + REACTION_BYTES_MAX);
     buf_add_char(&text, '+');

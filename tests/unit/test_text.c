@@ -450,7 +450,13 @@ static void hidden_text_goes_and_emoji_stay(void **state)
         {"a\ufe0f \u044f\ufe01 \u2764\U000e0100 x\u180b", "a \u044f \u2764 x", NULL},
         {"\u2764\ufe0f\ufe0f\ufe01 \u845b\U000e0100\U000e0101", "\u2764\ufe0f \u845b\U000e0100",
          NULL},
-        {"\u2764\ufe0f\u200d\ufe01\u200d\ufe02", "\u2764\ufe0f\u200d\u200d", NULL},
+        {"\u2764\ufe0f\u200d\ufe01\u200d\ufe02", "\u2764\ufe0f\u200d", NULL},
+        {"a\u200b\u200c\u2062\u2064\u200b\u2062b", "a\u200b\u2062b", NULL},
+        {"@\u2060\u200b\u200b\u200b\u034f@", "@\u2060\u034f@", NULL}, /* two escapes */
+        {"a\u200d\u200c\u200db", "a\u200d\u200db", NULL},
+        {"\u0644\u200d\u200c\u200d\u0627 \u0645\u06cc\u200c\u0631\u0648\u0645", NULL, NULL},
+        {"\u0915\u094d\u200d\u0937 \u0dc1\u0dca\u200d\u0dbb \u0d28\u0d4d\u200c\u200d", NULL, NULL},
+        {"\u1828\u180b\u180e\u1820 \u115f\u1160 \u05d0\u200f\u200e", NULL, NULL},
         {SCOTLAND "\U000e0041", SCOTLAND, NULL},
         {"\U0001f3f4\U000e006f\U000e006b\U000e007f", "\U0001f3f4", NULL},
         {"\U0001f3f4\U000e0067 ", "\U0001f3f4 ", NULL},
@@ -474,6 +480,58 @@ static void hidden_text_goes_and_emoji_stay(void **state)
     assert_true(slice_equal(unseen_without_hidden(&unused, invalid), invalid));
 }
 
+static void no_invisible_character_stays_three_times(void **state)
+{
+    (void)state;
+    for (uint32_t point = 0x80; point <= 0xe0fff; point++) {
+        if (!unseen_is(point)) continue;
+        LOCAL_BUF(text, 12);
+        for (int i = 0; i < 3; i++)
+            text_add_point(&text, point);
+        unseen_drop_hidden(&text, 0);
+        assert_int_equal(text_code_points(buf_slice(&text)), unseen_may_hide(point) ? 0 : 2);
+    }
+}
+
+/* Appends the visible characters. Returns the length of the longest invisible run. */
+static size_t add_visible(struct buf *out, struct slice text)
+{
+    size_t run = 0, longest = 0;
+    while (text.len > 0) {
+        uint32_t point = text_next(&text);
+        run = unseen_is(point) ? run + 1 : 0;
+        if (run == 0) text_add_point(out, point);
+        if (run > longest) longest = run;
+    }
+    return longest;
+}
+
+static void any_text_keeps_what_shows_and_two_invisible_characters_in_a_row(void **state)
+{
+    static const uint32_t points[] = {'a',    '#',    0x915,  0x1820, 0x2764,  0x845b,  0x1f3f4,
+                                      0xad,   0x34f,  0x61c,  0x180b, 0x200b,  0x200c,  0x200d,
+                                      0x2062, 0x2064, 0x3164, 0xfe0f, 0x1d173, 0xe0067, 0xe0100};
+    uint32_t random = 19;
+    (void)state;
+    for (int round = 0; round < 5000; round++) {
+        LOCAL_BUF(text, 100);
+        LOCAL_BUF(before, 100);
+        LOCAL_BUF(after, 100);
+        LOCAL_BUF(again, 100);
+        for (int i = 0; i < round % 25; i++) {
+            random = random * 1664525 + 1013904223;
+            text_add_point(&text, points[(random >> 16) % (sizeof points / sizeof *points)]);
+        }
+        (void)add_visible(&before, buf_slice(&text));
+        unseen_drop_hidden(&text, 0);
+        struct slice shown = buf_slice(&text);
+        assert_true(text_valid(shown));
+        assert_in_range(add_visible(&after, shown), 0, 2);
+        assert_true(slice_equal(buf_slice(&before), buf_slice(&after)));
+        assert_true(slice_equal(unseen_without_hidden(&again, shown), shown));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -488,6 +546,8 @@ int main(void)
         cmocka_unit_test(names_of_any_neighbours_are_stable),
         cmocka_unit_test(texts_look_the_same_without_invisible_characters),
         cmocka_unit_test(hidden_text_goes_and_emoji_stay),
+        cmocka_unit_test(no_invisible_character_stays_three_times),
+        cmocka_unit_test(any_text_keeps_what_shows_and_two_invisible_characters_in_a_row),
         cmocka_unit_test(a_room_is_lower_case_without_blanks),
         cmocka_unit_test(names_and_rooms_of_any_code_point_are_stable),
         cmocka_unit_test(a_text_of_emoji_alone_is_recognised),
