@@ -119,6 +119,17 @@ static void await_links(struct setup *setup, struct errmsg *summary)
     }
 }
 
+/* A joining node needs copies of the shared settings only for its first start. Then it has them in
+ * its data directory, and livetea.conf would go on showing old values. The node answers this
+ * request once it has saved them. */
+static bool drop_shared_copies(struct setup *setup)
+{
+    LOCAL_RESPONSE(response);
+    struct admin_call get = {.method = "GET", .path = slice_of("/api/cluster/settings")};
+    return admin_open(&setup->admin) == 0 && admin_call(&setup->admin, &get, &response) == 0 &&
+           load(setup) && settings_file_drop_shared(setup) && load(setup);
+}
+
 static bool is_accounts_off(const struct client_response *response)
 {
     return client_response_is(response, "accounts_off");
@@ -268,6 +279,7 @@ bool services_start(struct setup *setup, bool is_join)
                                   : "wait for the node") &&
         !(await_node(setup, is_join, &summary) && load(setup)))
         return false;
+    if (is_real && is_join && !drop_shared_copies(setup)) return false;
     if (is_real && caddy_read_members(setup) && !put_members(setup)) return false;
     if (!is_join && !(is_real ? enable_accounts(setup, &link)
                               : !setup_step(setup, "switch accounts on, if they are off")))

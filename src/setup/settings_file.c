@@ -169,3 +169,20 @@ bool settings_file_write(struct setup *setup)
     buf_add(&text, buf_slice(&rest));
     return setup_put(setup, CONFIG_DEFAULT_FILE, buf_slice(&text), READ_BY_ALL);
 }
+
+bool settings_file_drop_shared(struct setup *setup)
+{
+    bool is_shared[CONFIG_SETTINGS_MAX] = {false};
+    char name[SETTING_NAME_MAX];
+    for (size_t i = 0; i < settings_count; i++)
+        is_shared[i] = setup->config.origins[i].source == CONFIG_SHARED;
+    buf_reset(&setup->file);
+    memset(setup->wanted, 0, sizeof setup->wanted);
+    if (!settings_file_read(setup)) return false;
+    if (setup->is_operators) return true;
+    for (size_t i = 0; i < settings_count; i++) {
+        if (is_shared[i] && setup->config.origins[i].is_copy)
+            (void)settings_file_want(setup, setting_name(&settings[i], name), "");
+    }
+    return settings_file_write(setup);
+}

@@ -125,6 +125,9 @@ const char *setup_machine_name(char out[MACHINE_HOST_SIZE], const struct setup *
 bool settings_file_want(struct setup *setup, const char *name, const char *value);
 /* `note` is NOTE_COPIED or NOTE_ELSEWHERE (config/settings.h). */
 void settings_file_note(struct setup *setup, const char *name, const char *note);
+/* Removes the copies that a shared setting overrides in `config`, which must be loaded as the node
+ * loads it. Afterwards `config` is as after settings_file_read. */
+bool settings_file_drop_shared(struct setup *setup);
 /* Writes the file. If it is the operator's, fails unless it has all wanted values. */
 bool settings_file_write(struct setup *setup);
 

@@ -250,6 +250,7 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
 
   test('a machine that the members cannot reach; the same command then finishes', limit, async () => {
     await tea.must('printf \'[ui]\\ntitle = "Tea ; #1"\\n[http]\\ntrusted_proxies = 10.0.0.1\\n\' >>/etc/livetea/livetea.conf; systemctl restart livetea');
+    await until('they are shared', () => tea.must('livetea config set chat.message_max 3000 files.per_day 5GB'), 10_000, 200);
     two = await start(2);
     const token = (await until('a token', () => tea.must('livetea members invite 2>/dev/null'), 10_000, 200)).trim();
     await assertFails(`--join ${token} --listen 0.0.0.0:4000`, /must be a loopback address/, { on: two });
@@ -265,6 +266,8 @@ else if (apart(import.meta.url)) describe('livetea setup', () => {
     await two.must('nft flush ruleset');
     assert.match(await two.must(`livetea setup --join ' ${token} '`), /is up\. All 2 nodes are up/);
     assert.match(await two.must('livetea check-config'), /^title = Tea ; #1 /m);
+    assert.doesNotMatch(await two.must('cat /etc/livetea/livetea.conf'), /message_max|per_day/);
+    assert.match(await two.must('livetea check-config'), /^message_max = 3000 .*config set/m);
     await assertFails(`--join ${(await two.must('livetea members invite 2>/dev/null')).trim()}`, /has a chat's data already.*add --replace/);
     await assertFails(`--join ${(await tea.must('livetea members invite 2>/dev/null')).trim()} --replace`, /cannot join/);
     await tea.must('systemctl is-active livetea; test -e /var/lib/livetea/VERSION');
