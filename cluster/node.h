@@ -202,8 +202,8 @@ void node_set_pushes(struct node *node, uint64_t sent, uint64_t failed);
  * its next backup. */
 void node_set_checks(struct node *node, uint32_t failed_checks, uint64_t backup_lacks);
 void node_set_mail_problem(struct node *node, const char *problem);
-/* As in struct member_settings. Copies both. */
-void node_set_settings(struct node *node, const char *problem, const char *values);
+/* As in struct member_settings. Copies the texts. A new number goes out at once. */
+void node_set_settings(struct node *node, uint64_t number, const char *problem, const char *values);
 void node_set_warnings(struct node *node, const struct member_warnings *warnings);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);

@@ -229,6 +229,21 @@ static void nodes_with_the_same_problem_of_settings_are_one_cause(void **state)
                         "tea-1 needs a restart. The same goes for tea-3, tea-5. tea-2 differs.");
 }
 
+static void only_nodes_that_use_the_same_change_of_settings_can_differ(void **state)
+{
+    char causes[QUORUM_CAUSES_MAX];
+    (void)state;
+    situation("vvv");
+    cluster.members[0].settings = (struct member_settings){.number = 9, .values = " "};
+    cluster.members[1].settings = (struct member_settings){.number = 7, .values = " chat.rate=1 "};
+    quorum_causes(causes, &cluster);
+    assert_string_equal(causes, "");
+    cluster.members[1].settings.number = 9;
+    quorum_causes(causes, &cluster);
+    assert_string_equal(causes,
+                        "chat.rate differs between tea-1 and tea-2: use livetea config set.");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -240,6 +255,7 @@ int main(void)
         cmocka_unit_test(an_emptied_node_is_not_counted_on),
         cmocka_unit_test(a_node_without_its_log_cannot_carry_a_failover),
         cmocka_unit_test(nodes_with_the_same_problem_of_settings_are_one_cause),
+        cmocka_unit_test(only_nodes_that_use_the_same_change_of_settings_can_differ),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -693,6 +693,7 @@ static void a_beat_says_what_it_was_given(void **state)
         .commit_index = 10,
         .is_voter = true,
         .contact_ms = 30,
+        .settings.number = 4,
         .healings.of[HEALING_OLD] = {HEALING_WAITS, "tea-3"},
         .failover = {.term = 3, .written_ms = 64, .age_ms = 9}};
     const struct progress_mark reached = {.term = 4, .stored = 11};
@@ -728,12 +729,14 @@ static void a_beat_says_what_it_was_given(void **state)
     assert_true(there->last.is_voter);
     assert_int_equal(there->last.files.mount.state, MOUNT_AWAY);
     assert_string_equal(there->last.files.mount.text, "away");
+    assert_int_equal(there->last.settings.number, 4);
     /* The previous release ends two bytes after the folder of files. */
     size_t shortest = (size_t)((char *)memmem(buf.at, buf.len, "away", 4) + 4 + 2 - buf.at);
     for (size_t len = shortest; len > 0; len--) {
         assert_int_equal(heartbeat_decode(there, slice_make(buf.at, len), 4000000),
                          len == shortest ? 0 : ERR_FORMAT);
     }
+    assert_true(there->last.settings.number == SETTINGS_NUMBER_UNKNOWN);
     mine.formats_max = DATA_FORMAT_OLDEST - 1;
     buf_reset(&buf);
     heartbeat_encode(&buf, &mine, there, &reached, 7000000);
