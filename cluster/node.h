@@ -204,6 +204,9 @@ void node_set_checks(struct node *node, uint32_t failed_checks, uint64_t backup_
 void node_set_mail_problem(struct node *node, const char *problem);
 /* As in struct member_settings. Copies the texts. A new number goes out at once. */
 void node_set_settings(struct node *node, uint64_t number, const char *problem, const char *values);
+/* Has each other member that serves reported the settings of event `number`, or later ones? A
+ * member that reports no number does not count. */
+bool node_others_use_settings(const struct node *node, uint64_t number);
 void node_set_warnings(struct node *node, const struct member_warnings *warnings);
 /* Who is online. The caller adds and removes its own pages there. */
 struct presence *node_presence(struct node *node);

@@ -122,6 +122,18 @@ void load_shared(struct load *load)
 
 /* ---- a running node ---- */
 
+void shared_take_chat(struct config *config, struct slice text)
+{
+    struct json *shared = parse(text);
+    EACH_SHARED(i)
+    {
+        const struct json *value = member(shared, i);
+        if (value != NULL && strcmp(settings[i].section, "chat") == 0 && !is_own(config, i))
+            (void)setting_set(config, &settings[i], json_slice(value));
+    }
+    json_free(shared);
+}
+
 /* An edit of the node's own file waits for a restart, as always. */
 static void take_one(struct config *config, const struct config *wanted, size_t place)
 {

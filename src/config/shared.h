@@ -41,6 +41,10 @@ void shared_add_json(struct buf *out, struct slice text, const struct config *co
 
 /* Writes SHARED_FILE, unless it has this text. Returns 0, or -1 with errno. */
 int shared_save(const struct config *config, struct slice text);
+/* Sets the values of the section [chat] from the shared settings `text`, unless the node has its
+ * own or cannot use them. Reads no file, so the domain thread can call it while it applies an
+ * event. */
+void shared_take_chat(struct config *config, struct slice text);
 /* Copies the shared settings from `wanted`, as far as they need no restart. */
 void shared_take(struct config *config, const struct config *wanted, bool is_starting,
                  struct shared_report *report);

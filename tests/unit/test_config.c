@@ -189,6 +189,8 @@ static uint32_t rate_with_shared(struct fixture *fixture, const char *text)
     assert_loads(fixture, text);
     assert_int_equal(config_load_again(&now, &fixture->config, shared, &errmsg), 0);
     assert_true(now.is_ignored[settings_named(slice_of("ui.timezone_offset"))]);
+    shared_take_chat(&fixture->config, shared);
+    assert_int_equal(fixture->config.chat.rate, now.chat.rate);
     return now.chat.rate;
 }
 
@@ -208,6 +210,17 @@ static void shared_settings_rank_between_own_ones_and_copies(void **state)
     assert_int_equal(rate_with_shared(*state, text), 7);
     *strrchr(text, '3') = '4';
     assert_int_equal(rate_with_shared(*state, text), 4);
+}
+
+static void the_chats_limits_follow_a_shared_text_where_it_is_valid(void **state)
+{
+    struct config *config = &((struct fixture *)*state)->config;
+    assert_loads(*state, "");
+    shared_take_chat(config, slice_of("{\"chat.rate\":\"7\",\"chat.message_max\":\"50\"}"));
+    shared_take_chat(config, slice_of("{\"chat.rate\":\"\",\"chat.message_max\":\"0\"}"));
+    shared_take_chat(config, slice_of("")); /* an erased event */
+    assert_int_equal(config->chat.rate, 10);
+    assert_int_equal(config->chat.message_max, 50);
 }
 
 /* A backup may have any text. A second line would be another setting for a node that joins. */
@@ -1085,6 +1098,7 @@ int main(void)
         TEST(a_join_token_brings_no_command_and_no_folder),
         TEST(commands_keep_the_shared_reserve_despite_a_warning),
         TEST(shared_settings_rank_between_own_ones_and_copies),
+        TEST(the_chats_limits_follow_a_shared_text_where_it_is_valid),
         TEST(a_trial_takes_nothing_from_the_file_of_another_node),
         TEST(a_named_file_of_another_node_lets_a_trial_call_nobody),
         TEST(a_node_keeps_a_file_that_is_for_its_directory_or_for_any),

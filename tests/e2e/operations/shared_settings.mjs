@@ -94,6 +94,19 @@ test('a limit holds on all nodes at once, also without accounts', limit, async (
   assert.equal(await config('get chat.message_max'), '50\n');
 });
 
+test('every node judges by a change as soon as it has returned, and none differs', limit, async () => {
+  for (const [i, at] of [...cluster.nodes, ...cluster.nodes].entries()) {
+    const most = i % 2 === 0 ? 60 : 50, isRaised = most === 60;
+    assert.equal((await at.admin('PATCH', 'settings', { 'chat.message_max': `${most}`, 'files.max_size': `${most}KiB` })).status, 200);
+    await Promise.all(cluster.nodes.map(async node => {
+      const [said, uploaded, status] = await Promise.all([node.say('ops', 'x'.repeat(55)), uploadOf(node, 55 * 1024), node.status()]);
+      assert.deepEqual([said.status, uploaded], isRaised ? [201, 201] : [422, 413], `set at ${at.name}, used at ${node.name}`);
+      assert.doesNotMatch(JSON.stringify(status), /differs/);
+    }));
+  }
+  await config('unset files.max_size');
+});
+
 test('a bad value or name changes nothing, and gets a sentence', limit, async () => {
   const earlier = await config('get');
   for (const [words, sentence, input] of [
