@@ -73,26 +73,47 @@ static bool convert(struct buf *bytes, bool is_big_endian)
     return rest.len == 0;
 }
 
-/* Lines may end with LF, CRLF, or the lone CR of spreadsheets on macOS. Returns the number of the
- * line in which the text ends. */
-static size_t add_lines(struct buf *out, struct slice rest)
+/* Takes the next line without its end: LF, CRLF, or the lone CR of spreadsheets on macOS. Returns
+ * false if the line has no such end. */
+static bool take_line(struct slice *rest, struct slice *line)
 {
-    for (size_t number = 1;; number++) {
-        size_t len = 0;
-        while (len < rest.len && rest.at[len] != '\n' && rest.at[len] != '\r')
-            len++;
-        struct slice line = slice_first(rest, len);
+    size_t len = 0;
+    while (len < rest->len && rest->at[len] != '\n' && rest->at[len] != '\r')
+        len++;
+    *line = slice_first(*rest, len);
+    *rest = slice_skip(*rest, len);
+    return slice_take(rest, "\r\n") || slice_take(rest, "\r") || slice_take(rest, "\n");
+}
+
+/* The number of the line in which the text ends. */
+static size_t last_line(struct slice text)
+{
+    size_t number = 1;
+    for (struct slice line; take_line(&text, &line);)
+        number++;
+    return number;
+}
+
+static int add_lines(struct buf *out, struct slice text, const char *name, struct errmsg *errmsg)
+{
+    size_t len = slice_find(text, '\0');
+    if (len < text.len)
+        return errmsg_fail(errmsg, ERR_FORMAT,
+                           "%s: line %zu is not plain text. Save the file as UTF-8 text or CSV",
+                           name, last_line(slice_first(text, len)));
+    for (bool has_end = true; has_end;) {
+        struct slice line;
+        has_end = take_line(&text, &line);
         while (line.len > 0 && (line.at[line.len - 1] == ' ' || line.at[line.len - 1] == '\t'))
             line.len--;
         buf_add(out, line);
-        rest = slice_skip(rest, len);
-        if (rest.len == 0) return number;
-        if (!slice_take(&rest, "\r\n")) rest = slice_skip(rest, 1);
-        buf_add_char(out, '\n');
+        if (has_end) buf_add_char(out, '\n');
     }
+    return 0;
 }
 
-static int add_text(struct buf *out, struct buf *bytes, const char *name, struct errmsg *errmsg)
+static int add_text(struct buf *out, struct buf *bytes, const char *name, bool keeps_lines,
+                    struct errmsg *errmsg)
 {
     bool is_whole = true;
     if (slice_starts(buf_slice(bytes), slice_of("\xff\xfe")))
@@ -101,24 +122,35 @@ static int add_text(struct buf *out, struct buf *bytes, const char *name, struct
         is_whole = convert(bytes, true);
     /* Some tools add a mark to a file that has one. */
     struct slice text = encoding_skip_mark(encoding_skip_mark(buf_slice(bytes)));
-    size_t len = slice_find(text, '\0'), line = add_lines(out, slice_first(text, len));
-    if (len < text.len)
-        return errmsg_fail(errmsg, ERR_FORMAT,
-                           "%s: line %zu is not plain text. Save the file as UTF-8 text or CSV",
-                           name, line);
-    if (is_whole) return 0;
+    int rv = 0;
+    if (keeps_lines)
+        buf_add(out, text);
+    else
+        rv = add_lines(out, text, name, errmsg);
+    if (rv != 0 || is_whole) return rv;
     return errmsg_fail(errmsg, ERR_FORMAT,
                        "%s: line %zu has a character that cannot be read from UTF-16. Remove it",
-                       name, line);
+                       name, last_line(text));
 }
 
-int saved_text_load(struct buf *out, const char *name, FILE *stream, struct errmsg *errmsg)
+static int load(struct buf *out, const char *name, FILE *stream, bool keeps_lines,
+                struct errmsg *errmsg)
 {
     struct buf bytes = {.max = 4 * out->max}; /* an empty line takes four bytes in UTF-16 */
     int rv = read_bytes(&bytes, name, stream, errmsg);
     bool is_cut = bytes.overflowed;
-    if (rv == 0 && !is_cut) rv = add_text(out, &bytes, name, errmsg);
+    if (rv == 0 && !is_cut) rv = add_text(out, &bytes, name, keeps_lines, errmsg);
     forget(&bytes);
     if (rv != 0 || !(is_cut || out->overflowed)) return rv;
     return errmsg_fail(errmsg, ERR_TOO_LARGE, "%s: larger than %zu bytes", name, out->max);
+}
+
+int saved_text_load(struct buf *out, const char *name, FILE *stream, struct errmsg *errmsg)
+{
+    return load(out, name, stream, false, errmsg);
+}
+
+int saved_text_decode(struct buf *out, const char *name, FILE *stream, struct errmsg *errmsg)
+{
+    return load(out, name, stream, true, errmsg);
 }

@@ -14,6 +14,9 @@
 /* Appends the text of `stream`, or of the file `name` if `stream` is NULL. Returns 0,
  * ERR_NOT_FOUND, ERR_IO, ERR_TOO_LARGE if it does not fit, or ERR_FORMAT if it is not text. */
 int saved_text_load(struct buf *out, const char *name, FILE *stream, struct errmsg *errmsg);
+/* The same for a text that is passed on, such as a message. It only follows the byte order mark,
+ * and keeps line ends, blanks and zero bytes. */
+int saved_text_decode(struct buf *out, const char *name, FILE *stream, struct errmsg *errmsg);
 
 /* The loaded text of a file that holds one value, without the line ends after it. */
 static inline struct slice saved_text_value(const struct buf *text)

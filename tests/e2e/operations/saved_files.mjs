@@ -6,9 +6,10 @@ import fs from 'node:fs';
 import { after, before, test } from 'node:test';
 import { run } from '../../lib/cluster.mjs';
 import { Site } from '../../lib/import_site.mjs';
+import { outputOf } from '../../lib/requests.mjs';
 import { doubtfulForms, savedForms } from '../../lib/saved.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
-import { enable, password, signIn } from '../../lib/team.mjs';
+import { enable, must, password, signIn } from '../../lib/team.mjs';
 
 const hook = `alarm http://127.0.0.1:9/a whsec_${Buffer.alloc(24, 1).toString('base64')}`;
 let site, cluster;
@@ -80,6 +81,32 @@ test('a token', async () => {
   const token = await site.cli('bots', 'add', 'deploy');
   const use = bytes => cluster.cli(['send', 'lobby', 'done', '--token-file', save(bytes)]);
   await tryForms(`${token.trim()}\n`, use, /^\d+$/m);
+});
+
+test('a message, an edit and a description', async () => {
+  const token = await site.cli('bots', 'add', 'disks', '--read');
+  const use = (input, ...args) =>
+    outputOf(cluster.cli([...args, '--token-file', save(token)], { input }));
+  const read = () => must(site.node, 'GET /api/rooms/lobby/messages', token);
+  const lastText = async () => (await read()).messages.at(-1).text;
+  const text = 'Диск заполнен 🍵\n/var';
+  const forms = savedForms(text).filter(([name]) => name !== 'trailing blanks');
+  for (const [name, bytes] of forms) {
+    await use(bytes, 'send', 'lobby');
+    assert.equal(await lastText(), text, name);
+  }
+  const wide = typed => Buffer.from(`\ufeff${typed}`, 'utf16le');
+  const number = await use('a diff \n \n\0has blanks', 'send', 'lobby');
+  assert.equal(await lastText(), 'a diff \n \nhas blanks');
+  await use(wide('Готово\r\n'), 'edit', 'lobby', number);
+  await use(wide('Диски\r\n'), 'describe', 'lobby');
+  assert.deepEqual([await lastText(), (await read()).description], ['Готово', 'Диски']);
+  const cut = await cluster.cli(['send', 'lobby'], {
+    input: wide('a\r\nb').subarray(0, -1),
+    env: { USER: 'cron' },
+  });
+  assert.match(cut.err, /line 2 has a character that cannot be read/);
+  assert.equal(cut.code, 2);
 });
 
 test('a password', async () => {
