@@ -63,7 +63,8 @@ struct room {
     bool has_member_list, is_archived, is_general, is_announcement;
     bool is_open;         /* the newest export lists it as public, so anybody could join it */
     bool has_typed_topic; /* from `livetea export slack`: our markup, not mrkdwn */
-    bool has_folder, has_messages, has_other_writers;
+    bool lacks_folder;    /* in the current export, which gives it a name that is not ASCII */
+    bool has_messages, has_other_writers;
     bool is_known, is_deleted; /* in the backup */
     bool is_certain; /* its Slack id or a message has shown which room of the backup it is */
     size_t turn;     /* of the newest export that lists it */

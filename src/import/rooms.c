@@ -42,8 +42,9 @@ struct room *rooms_find_folder(const struct import *import, struct slice folder)
 }
 
 /* A folder that two rooms could have belongs to neither, because one of them may be private. */
-static void add_folder(struct import *import, const struct room *room, struct slice name)
+static void add_folder(struct import *import, struct room *room, struct slice name)
 {
+    room->lacks_folder |= !text_is_ascii(name);
     LOCAL_BUF(folded, FOLDED_MAX);
     fold_folder(&folded, name);
     const struct slice keys[] = {name, buf_slice(&folded)};
@@ -59,22 +60,19 @@ static int check_folders(struct import *import)
 {
     size_t count;
     const struct export_entry *entries = export_entries(import->source, &count), *odd = NULL;
-    for (size_t i = 0; i < import->rooms_count; i++)
-        import->rooms[i]->has_folder = false;
     for (size_t i = 0; i < count; i++) {
         if (entries[i].kind != EXPORT_DAY) continue;
         struct slice folder = entries[i].key;
         struct room *room = rooms_find_folder(import, folder);
         if (room != NULL)
-            room->has_folder = true;
-        else if (odd == NULL && !slice_starts(folder, slice_of("FC:")) && /* comments on a canvas */
-                 (!text_is_ascii(folder) || memchr(folder.at, '?', folder.len) != NULL))
+            room->lacks_folder = false;
+        else if (odd == NULL && !slice_starts(folder, slice_of("FC:"))) /* comments on a canvas */
             odd = &entries[i];
     }
     for (size_t i = 0; odd != NULL && !import->options->incomplete && i < import->rooms_count;
          i++) {
         struct slice name = slice_from(import->rooms[i]->slack_name);
-        if (import->rooms[i]->has_folder || text_is_ascii(name)) continue;
+        if (!import->rooms[i]->lacks_folder) continue;
         LOCAL_BUF(why, 300);
         buf_add(&why, slice_of("the room #"));
         text_add_plain(&why, text_beginning(name, 80));
@@ -436,6 +434,8 @@ int rooms_read_lists(struct import *import)
 {
     int rv = 0;
     if (import->rooms == NULL) import->rooms = mem_new_array(LISTED_MAX, sizeof(struct room *));
+    for (size_t i = 0; i < import->rooms_count; i++)
+        import->rooms[i]->lacks_folder = false;
     for (size_t i = 0; rv == 0 && i < sizeof lists / sizeof *lists; i++) {
         const struct export_entry *list = export_find(import->source, EXPORT_LIST, lists[i].name);
         struct listing listing = {import, lists[i].is_private, lists[i].is_direct};

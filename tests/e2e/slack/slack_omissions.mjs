@@ -40,13 +40,20 @@ describe('what an import leaves out', () => {
 
   test('a folder with a garbled name stops the import, which names it and the room', async t => {
     const { at, slack, dry } = await setUp(t);
-    for (const [folder, shown] of [[Buffer.from('b\x81ro', 'latin1'), 'b?ro'], [Buffer.from('b├╝ro'), 'b├╝ro']]) {
+    for (const [folder, shown] of [[Buffer.from('b\x81ro', 'latin1'), 'b?ro'], ...['b├╝ro', 'b_ro', 'b#U00fcro'].map(name => [Buffer.from(name), name])]) {
       const zip = writeEntries(at('a.zip'), [...entriesOf(lists), [Buffer.concat([folder, Buffer.from(`/${day}`)]), deflated([message(1, 'U1', 'hi')])]]);
       const run = slack(zip, '--dry-run');
       assert.equal(run.status, 3);
       assert.ok(run.stderr.includes(`#büro has no folder, and the folder ${shown} has no room`), run.stderr);
       assert.ok(dry(zip, '--incomplete').stdout.includes(`unlisted_folder: ${shown}\n`));
     }
+  });
+
+  test('a folder without a room stops nothing if only another export lists such a name', async t => {
+    const { at, dry } = await setUp(t);
+    const newer = writeZip(at('new.zip'), { ...lists, [`büro/${day}`]: [message(9, 'U1', 'new')] });
+    const older = writeZip(at('old.zip'), { ...lists, 'channels.json': [], [`stray/${day}`]: [message(1, 'U1', 'old')] });
+    assert.match(dry(newer, older).stdout, /unlisted_folder: stray/);
   });
 
   test('each room, folder and file is named as plain text, also in a dry run', async t => {
