@@ -4,6 +4,7 @@
  *   people.c, people_file.c   read the people, and choose their logins
  *   rooms.c                   reads the rooms, and chooses their names
  *   gather.c                  converts each message, with texts.c and titles.c, into the spool
+ *   doubts.c                  refuses a merge that needs a decision
  *   team.c                    adds accounts, rooms and members to the past
  *   replay.c                  writes the messages in the order of their times, with uploads.c.
  *                             Between them, past.c copies the past, with renumber.c
@@ -159,6 +160,11 @@ void known_date_exports(struct import *import);
 bool known_is_newer(const struct import *import, size_t turn);
 /* Finds the rooms that release 0.3.0 has imported by their messages. Needs a sorted spool. */
 int known_match_rooms(struct import *import);
+
+/* ---- doubts.c ---- */
+
+/* Refuses to merge into a room that is in the bin. Call it after known_match_rooms. */
+int doubts_check_bin(struct import *import);
 
 /* ---- people.c, people_file.c ---- */
 
