@@ -1,7 +1,60 @@
-/* A merge cannot be taken back, so it is refused until the operator has decided what is in doubt. */
+/* A merge cannot be taken back, so it is refused until the operator has decided each doubt. */
 #include "base/text.h"
+#include "chat/accounts/all_accounts.h"
 #include "chat/rooms/all_rooms.h"
 #include "import/import.h"
+
+/* Returns an account of the backup that is likely the person's, or NULL. `taken` has the ids of the
+ * accounts that belong to other people of the export. */
+static const struct account *find_likely(const struct accounts *accounts,
+                                         const struct person *person, const struct table *taken)
+{
+    struct slice login = slice_from(person->wanted), name = slice_from(people_full_name(person));
+    char address[EMAIL_MAX + 1];
+    bool has_address = mail_address_read(address, slice_from(person->email));
+    const struct account *namesake =
+        name.len == 0 ? NULL : accounts_find_namesake(accounts, NULL, name, NULL);
+    const struct account *found[] = {
+        has_address ? accounts_find_address(accounts, slice_from(address)) : NULL,
+        login.len == 0 ? NULL : accounts_find_name(accounts, login), namesake,
+        namesake == NULL ? NULL : accounts_find_namesake(accounts, NULL, name, namesake)};
+    for (size_t i = 0; i < sizeof found / sizeof(struct account *); i++) {
+        const struct account *account = found[i];
+        if (account_is_person(account) && account->slack_id[0] == '\0' &&
+            table_get(taken, slice_make(&account->id, sizeof account->id)) == 0)
+            return account;
+    }
+    return NULL;
+}
+
+int doubts_check_people(struct import *import)
+{
+    struct table taken = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < import->people_count; i++) {
+        const struct person *person = import->people[i];
+        if (person->is_known) *table_at(&taken, slice_make(&person->id, sizeof person->id)) = 1;
+    }
+    for (size_t i = 0; i < import->people_count; i++) {
+        const struct person *person = import->people[i];
+        if (person->is_known || person->is_distinct || person->role == ROLE_BOT) continue;
+        const struct account *likely = find_likely(import->past.chat.accounts, person, &taken);
+        if (likely == NULL) continue;
+        people_warn(import, person);
+        buf_printf(&import->warnings,
+                   "may be %s. Write %s into the column same_as, or - for another person.\n",
+                   likely->login, likely->login);
+        count++;
+    }
+    table_clear(&taken);
+    /* A dry run without a table must go on, because it writes the table. */
+    if (count == 0 || (import->options->dry_run && import->options->people == NULL)) return 0;
+    fprintf(import->cli->err, "%.*s", (int)import->warnings.len, import->warnings.at);
+    return errmsg_fail(&import->errmsg, ERR_DATA,
+                       "the people above may have an account already, and two accounts cannot be "
+                       "merged later. Fill in their same_as in the people.tsv of a dry run, and "
+                       "give that file to --people");
+}
 
 int doubts_check_bin(struct import *import)
 {

@@ -39,6 +39,7 @@ struct person { /* or a bot */
     uint32_t place; /* in import.people */
     bool is_listed, is_active, is_primary_owner, is_guest_bot;
     bool is_known;                /* the backup has the account */
+    bool is_distinct;             /* same_as says that no account of the backup is theirs */
     size_t turn;                  /* of the newest export that lists them */
     int64_t purged_ms;            /* this chat has deleted all that they wrote up to then */
     const struct room *last_room; /* where a bot has last written */
@@ -163,6 +164,10 @@ int known_match_rooms(struct import *import);
 
 /* ---- doubts.c ---- */
 
+/* Warns of each listed person who is likely an account of the backup, unless same_as decides it.
+ * Then it refuses, except in a dry run without --people. Call it before others than the listed
+ * people are added. */
+int doubts_check_people(struct import *import);
 /* Refuses to merge into a room that is in the bin. Call it after known_match_rooms. */
 int doubts_check_bin(struct import *import);
 

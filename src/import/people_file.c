@@ -2,7 +2,7 @@
  *
  * The column in_slack records what the dry run's export said. A role or active cell that agrees
  * with it was not edited, and follows the export that is imported. The column same_as
- * is the only way to give a person an account that the import has not made. */
+ * gives a person an account that the import has not made, or says with "-" that they have none. */
 #include <errno.h>
 #include <strings.h>
 
@@ -169,13 +169,14 @@ static const char *take_account(struct import *import, struct person *person,
                                 const struct slice cells[COLUMNS], struct table *used)
 {
     const struct accounts *accounts = import->past.chat.accounts;
-    const struct account *same =
-        cells[SAME_AS].len == 0 ? NULL : accounts_find_login(accounts, cells[SAME_AS]);
+    person->is_distinct = slice_is(cells[SAME_AS], "-");
+    bool has_login = cells[SAME_AS].len > 0 && !person->is_distinct;
+    const struct account *same = has_login ? accounts_find_login(accounts, cells[SAME_AS]) : NULL;
     uint8_t sum[SHA256_SIZE];
     /* An erased account has lost the login that an earlier import took from this line. */
     if (person->is_known && accounts_find(accounts, &person->id)->is_erased) return NULL;
-    if (cells[SAME_AS].len > 0 && same == NULL)
-        return "the backup has no person with the login in same_as";
+    if (has_login && same == NULL)
+        return "the backup has no person with the login in same_as. For a new account, write -";
     if (person->is_known)
         return same == NULL || sender_id_equal(&same->id, &person->id)
                    ? NULL

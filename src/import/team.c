@@ -23,19 +23,6 @@ static const struct account *account_of_person(const struct import *import,
     return accounts_find(import->chat->accounts, &person->id);
 }
 
-static void warn_of_namesake(struct import *import, const struct person *person)
-{
-    const struct accounts *accounts = import->chat->accounts;
-    const struct account *other = accounts_find_login(accounts, slice_from(person->wanted));
-    if (other == NULL)
-        other = accounts_find_namesake(accounts, NULL, slice_from(people_full_name(person)), NULL);
-    if (other == NULL || other->slack_id[0] != '\0') return;
-    people_warn(import, person);
-    buf_printf(&import->warnings,
-               "gets a new account. If that is %s, write %s into the column same_as.\n",
-               other->login, other->login);
-}
-
 static void create_account(struct import *import, const struct person *person, enum event_kind kind)
 {
     struct account_body account = {
@@ -103,10 +90,6 @@ static void describe_account(struct import *import, const struct person *person)
 
 static void create_accounts(struct import *import)
 {
-    for (size_t i = 0; import->options->backup != NULL && i < import->people_count; i++) {
-        const struct person *person = import->people[i];
-        if (!person->is_known && person->role != ROLE_BOT) warn_of_namesake(import, person);
-    }
     writer_enable_accounts(import);
     for (size_t i = 0; i < import->people_count; i++) {
         struct person *person = import->people[i];

@@ -35,6 +35,16 @@ export class Site {
     return { ...run, verified: checked.stdout, report: JSON.parse(fs.readFileSync(path.join(dir, 'slack-report.json'), 'utf8')) };
   }
 
+  /* Writes a people.tsv in which nobody has an account yet. Returns `args` with that table. */
+  asStrangers(args) {
+    const table = this.at('people.tsv');
+    fs.rmSync(table, { force: true });
+    const run = this.run(['import', 'slack', ...args, '--dry-run']);
+    assert.equal(run.status, 0, run.stderr);
+    fs.writeFileSync(table, fs.readFileSync(table, 'utf8').replaceAll('\t\n', '\t-\n'));
+    return [...args, '--people', table];
+  }
+
   refuses(args, why, status = 3) {
     const run = this.run(['import', 'slack', ...args, '--data-dir', this.at('refused')]);
     assert.match(run.stderr, why);

@@ -230,5 +230,5 @@ test('a deleted room can be read from a backup, but is not merged into its own c
   await command(`POST /api/rooms/${acme}/delete`, { confirm: true });
   await type(commandsOf('deleting.md', 'Read a deleted room'));
   assert.match(bytesIn(site.at('old-room')), /a second try/);
-  site.refuses([site.at('old-room'), ...(await site.backUp())], /a second time/);
+  site.refuses([site.at('old-room'), ...(await site.backUp()), '--dry-run'], /a second time/);
 });

@@ -330,8 +330,10 @@ describe('a chat that was used before any import', () => {
 
     const dry = site.run(['import', 'slack', zip, ...backup, '--dry-run']);
     assert.match(dry.stdout, /@kari is now @kari-2[^]*#gone is now #gone-2\n +#hr is now #hr-2[^]*new numbers from 1 on[^]*after=\d+/);
-    assert.match(dry.stderr, /kari-2 .* gets a new account\. If that is kari, write kari into the column same_as/);
-    site.import([zip, ...backup, '--people', 'people.tsv']);
+    assert.match(dry.stderr, /kari-2 .* may be kari\. Write kari into the column same_as, or - for another person/);
+    const table = fs.readFileSync(site.at('people.tsv'), 'utf8');
+    const people = (from, to) => { fs.writeFileSync(site.at('people.tsv'), table.replace(from, to)); return [zip, ...backup, '--people', 'people.tsv']; };
+    site.import(people(/\t\n/, '\t-\n'));
     await site.start();
     assert.equal(await site.reads("Slack's board", await signIn(node, 'kari')), false);
     assert.deepEqual([site.sent("Slack's gone").room, site.sent('alert').sender], ['gone-2', 'alarm-2']);
@@ -339,8 +341,6 @@ describe('a chat that was used before any import', () => {
     assert.deepEqual(await site.texts(hr, await signIn(node, 'kari')), ['first', 'second']);
     await node.stop();
 
-    const table = fs.readFileSync(site.at('people.tsv'), 'utf8');
-    const people = (from, to) => { fs.writeFileSync(site.at('people.tsv'), table.replace(from, to)); return [zip, ...backup, '--people', 'people.tsv']; };
     site.refuses(people('kari-2', 'kari'), /line 2: the backup has such a login/);
     site.refuses(people(/\t\n/, '\tnobody\n'), /line 2: the backup has no person/);
     site.refuses(people(/\t\n/g, '\tkari\n'), /line 3: an earlier line has the same/);
@@ -363,7 +363,7 @@ describe('a chat that was used before any import', () => {
       const site = await Site.open(t, (await fromRelease(format, kind)).cluster);
       await site.start();
       const { events } = site, ids = new Set(events.map(event => event.id));
-      site.import([site.zip(slack), ...await site.backUp()]);
+      site.import(site.asStrangers([site.zip(slack), ...await site.backUp()]));
       await site.start();
       assert.deepEqual(site.events.filter(event => ids.has(event.id)).map(portrait(site.events)), events.map(portrait(events)));
       assert.equal(site.sent("Slack's lobby").number, 2);
@@ -389,7 +389,8 @@ test('an import by release 0.3.0 is matched by its messages, or refused', limit,
   await site.claim('kari');
   const backup = await site.backUp();
   site.refuses([second, ...backup, '--people', 'people.tsv'], /release 0\.3\.0 has imported the room ~.*Add the export of that import/);
-  site.refuses([first, second, ...backup], /messages of ola-2 to another account/);
+  site.refuses([first, second, ...backup], /ola-2 .* may be ola/);
+  site.refuses([first, second, ...backup, '--dry-run'], /messages of ola-2 to another account/);
   const { report } = site.import([first, second, ...backup, '--people', 'people.tsv']);
   assert.deepEqual(['people', 'bots', 'rooms', 'messages'].map(what => report[what].imported), [0, 0, 0, 2]);
   await site.start();

@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { Site } from '../../lib/import_site.mjs';
+import { fixtures } from '../../lib/old_release.mjs';
+import { savedForms } from '../../lib/saved.mjs';
 import { message, room, user } from '../../lib/slack_export.mjs';
-import { must } from '../../lib/team.mjs';
+import { addPerson, enable, must } from '../../lib/team.mjs';
 
 const files = { 'users.json': [user('U1', 'kari')], 'channels.json': [room('C1', 'status', [])] };
 
@@ -62,4 +64,53 @@ test('a merge into a room in the bin is refused until the room has left it', asy
   site.import([later, ...(await site.backUp())]);
   await site.start();
   assert.deepEqual([site.sent('new board').room, site.sent('an offer').room], [board, 'sales-2']);
+});
+
+test('a merge is refused until same_as decides each likely match', async t => {
+  const site = await Site.open(t);
+  await site.node.start().ready();
+  await enable(site.cluster);
+  await addPerson(site.cluster, 'kim');
+  await must(site.node, 'PATCH /api/me', await addPerson(site.cluster, 'al'), { name: 'Ann Lee' });
+  const named = real_name => ({ profile: { real_name } });
+  const zip = site.zip({
+    'users.json': [
+      user('U1', 'Kim'),
+      user('U2', 'ann', named('Ann Lee')),
+      user('U3', 'lee', { ...named('Ann Lee'), deleted: true }),
+      user('U4', 'ola'),
+    ],
+    'channels.json': [],
+  });
+  const args = [zip, ...(await site.backUp())];
+  const withTable = [...args, '--people', 'people.tsv'];
+  const dry = words => site.run(['import', 'slack', ...words, '--dry-run']);
+  const doubts = ({ stderr }) => stderr.match(/U\d\) may be \w+/g)?.join() ?? '';
+  site.refuses(args, /kim-2 .* may be kim\.[^]*cannot be merged later/);
+  const first = dry(args);
+  assert.deepEqual(
+    [first.status, doubts(first)],
+    [0, 'U1) may be kim,U2) may be al,U3) may be al'],
+  );
+  site.refuses(withTable, /may be kim/);
+
+  const [headings, ...lines] = fs.readFileSync(site.at('people.tsv'), 'utf8').split('\n');
+  const table = cells => [headings, ...lines.map((line, i) => line + (cells[i] ?? ''))].join('\n');
+  const decide = bytes => {
+    fs.writeFileSync(site.at('people.tsv'), bytes);
+    const run = dry(withTable);
+    return [run.status, doubts(run)];
+  };
+  assert.deepEqual(decide(table(['kim', '-'])), [3, 'U3) may be al']);
+  // Once an account has its person, it is nobody else's.
+  for (const [name, bytes] of savedForms(table(['"-"', 'al'])))
+    assert.deepEqual(decide(bytes), [0, ''], name);
+  assert.equal(site.import(withTable).report.people.imported, 3);
+});
+
+test('a confirmed email address is a likely match too', async t => {
+  const site = await Site.open(t);
+  const users = [user('U1', 'nina', { profile: { email: 'Liv@tea.example' } })];
+  const zip = site.zip({ 'users.json': users, 'channels.json': [] });
+  site.refuses([zip, '--backup', `${fixtures}/format-7/team.backup`], /nina \(U1\) may be liv\./);
 });

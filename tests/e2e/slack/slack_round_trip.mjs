@@ -319,7 +319,7 @@ test("without our own members, Slack's members carry the everyday texts", async 
 });
 
 test('a merge into the chat that the export came from is refused', () => {
-  site.refuses([exported, ...backup], /the export was made from the backup's chat/);
+  site.refuses([exported, ...backup, '--dry-run'], /the export was made from the backup's chat/);
 });
 
 test("so is a merge of the copy's export, but not another author's message with the same ts", () => {
@@ -334,7 +334,7 @@ test("so is a merge of the copy's export, but not another author's message with 
       'channels.json': read('channels.json'),
       [day]: [{ ...read(day)[0], ...change }],
     });
-  site.refuses([withFirst({}), ...backup], /from the backup's chat or a copy of it/);
-  const { report } = site.import([withFirst({ user: slackId(1) }), ...backup]);
+  site.refuses([withFirst({}), ...backup, '--dry-run'], /from the backup's chat or a copy of it/);
+  const { report } = site.import(site.asStrangers([withFirst({ user: slackId(1) }), ...backup]));
   assert.equal(report.messages.imported, 1);
 });
