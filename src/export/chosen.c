@@ -5,15 +5,22 @@
 
 enum { CANDIDATES_MAX = 200 }; /* that an error lists */
 
-bool chosen_has(const struct leaving *leaving, struct slice key)
-{
-    if (leaving->has_choice || leaving->login != NULL) return table_get(&leaving->chosen, key) != 0;
-    return leaving->takes_private || !room_is_private(key);
-}
-
 static struct room_state state_of(const struct chat_room *room)
 {
     return room_state_read(shared_slice_or_empty(room->state));
+}
+
+bool chosen_is_in_bin(const struct leaving *leaving, struct slice key)
+{
+    const struct chat_room *room = chat_find_room(&leaving->chat, key);
+    return room != NULL && state_of(room).is_binned;
+}
+
+bool chosen_has(const struct leaving *leaving, struct slice key)
+{
+    if (!chosen_is_whole_chat(leaving)) return table_get(&leaving->chosen, key) != 0;
+    /* Slack's layout has no bin, so an import would keep such a room for ever. */
+    return (leaving->takes_private || !room_is_private(key)) && !chosen_is_in_bin(leaving, key);
 }
 
 /* ---- finding rooms ---- */

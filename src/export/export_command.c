@@ -60,6 +60,9 @@ static void tell(const struct leaving *leaving, FILE *out)
         fprintf(out,
                 "Private rooms and direct conversations, left out: %zu. --private adds them.\n",
                 leaving->private_count);
+    if (chosen_is_whole_chat(leaving) && leaving->binned_count > 0)
+        fprintf(out, "Rooms in the bin, left out: %zu. --room exports such a room.\n",
+                leaving->binned_count);
     if (leaving->has_choice)
         fputs("Other rooms, their people, and all email addresses are left out.\n", out);
     if (leaving->login != NULL) {
@@ -68,10 +71,10 @@ static void tell(const struct leaving *leaving, FILE *out)
               out);
         return;
     }
-    fputs(
-        "Also left out: passwords, tokens, settings, retention times, groups, profile pictures,\n"
-        "the pictures of custom emoji, saved messages, reminders, and how far people have read.\n",
-        out);
+    fputs("Also left out: passwords, tokens, settings, retention times, groups, profile pictures,\n"
+          "the pictures of custom emoji, sections, saved and scheduled messages, reminders, and\n"
+          "how far people have read.\n",
+          out);
 }
 
 static int export_slack(const struct args *args)

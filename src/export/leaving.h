@@ -46,7 +46,7 @@ struct leaving {
     struct buf made; /* the paths that it has created in `dir`, each between zero bytes */
     bool has_made_dir;
     uint64_t allowed; /* bytes until the next check of the disk's reserve */
-    size_t users_count, rooms_count, private_count, messages_count, sent_count;
+    size_t users_count, rooms_count, private_count, binned_count, messages_count, sent_count;
 };
 
 static inline struct slice sender_key(const struct sender_id *id)
@@ -64,6 +64,12 @@ static inline bool subject_excludes(const struct leaving *leaving, const struct 
 
 /* Finds the rooms of each --room, after the backup is read. Returns 0 or ERR_NOT_FOUND. */
 int chosen_find(struct leaving *leaving, const struct args *args);
+/* Is there neither --room nor --person? */
+static inline bool chosen_is_whole_chat(const struct leaving *leaving)
+{
+    return !leaving->has_choice && leaving->login == NULL;
+}
+bool chosen_is_in_bin(const struct leaving *leaving, struct slice key);
 /* Does the export have the room with this key? */
 bool chosen_has(const struct leaving *leaving, struct slice key);
 

@@ -41,6 +41,7 @@ struct import {
     bool has_more;          /* the last line says that another one follows */
     bool has_marks;         /* some line did */
     uint32_t format;        /* the oldest data format that can hold the events so far */
+    bool has_kind[EVENT_KINDS];
     struct fresh_dir *dir;
     struct data_files files;
     struct progress progress;
@@ -180,6 +181,7 @@ static int take_line(struct import *import, struct slice line)
     const char *wrong = event_json_read(&event, &import->has_more, json, &lists);
     int rv = wrong == NULL ? apply(import, &event) : bad_member(import, wrong);
     if (rv == 0) {
+        import->has_kind[event.kind] = true;
         if (event.is_erased && import->format < FORMAT_SALTED) import->format = FORMAT_SALTED;
         if (event_format(&event) > import->format) import->format = event_format(&event);
         struct shared *bytes = event_encode(&event);
@@ -218,6 +220,23 @@ static int read_lines(struct import *import)
 
 /* ---- the command ---- */
 
+/* Names what people have set up in this chat, but only a backup has (KIND_SECRET). */
+static void tell_lacking(const struct import *import, FILE *out)
+{
+    static const struct {
+        enum event_kind kind;
+        const char *words;
+    } lacking[] = {{EVENT_SECTIONS_SET, "sections"},
+                   {EVENT_SCHEDULE_SET, "scheduled messages and repeating reminders"},
+                   {EVENT_EMAIL_SET, "email addresses"},
+                   {EVENT_FACTOR_SET, "second factors"}};
+    for (size_t i = 0; i < sizeof lacking / sizeof *lacking; i++) {
+        if (import->has_kind[lacking[i].kind])
+            fprintf(out, "An export has no %s. People must set theirs up again.\n",
+                    lacking[i].words);
+    }
+}
+
 static int fill(struct import *import, const struct data_options *options)
 {
     const struct cli *cli = options->args->cli;
@@ -253,6 +272,7 @@ static int fill(struct import *import, const struct data_options *options)
     }
     if (has_settings)
         fprintf(cli->out, "An export has no shared settings. Set them again: livetea config set\n");
+    tell_lacking(import, cli->out);
     if (has_accounts) {
         fprintf(cli->out, "An export has no passwords. Give each person a link to choose one: "
                           "livetea accounts reset LOGIN\n");

@@ -226,6 +226,34 @@ test('the export of one person has all that they wrote, and nothing of anybody e
   assert.match(unknown.stderr, /nobody in the backup has the login 'olaf'/);
 });
 
+test('an import names the sections and scheduled messages that an export lacks', async () => {
+  await site.cli('export', site.at('chat.ndjson'));
+  const { stdout } = site.run(['import', 'chat.ndjson', '--data-dir', 'imported']);
+  assert.match(stdout, /An export has no sections\..*\nAn export has no scheduled messages/);
+  assert.doesNotMatch(stdout, /second factors/);
+});
+
+test('a room in the bin is only counted, unless --room or --person asks for it', async () => {
+  await create('binned');
+  await say('kari', 'binned', 'thrown away');
+  for (const room of ['binned', acme])
+    await command(`POST /api/rooms/${room}/bin`, { confirm: true });
+  await site.cli('backup', site.at('bin.bak'));
+  const exported = (...options) => {
+    const dir = site.at(`bin-${++site.count}`);
+    const { stdout } = site.run(['export', 'slack', 'bin.bak', dir, ...options]);
+    return stdout + bytesIn(dir);
+  };
+  for (const all of [exported(), exported('--private')]) {
+    assert.match(all, /Rooms in the bin, left out: 2\./);
+    assert.doesNotMatch(all, /binned|thrown away|a second try/);
+  }
+  for (const all of [exported('--room', 'binned'), exported('--person', 'kari')]) {
+    assert.match(all, /thrown away/);
+    assert.doesNotMatch(all, /in the bin/);
+  }
+});
+
 test('a deleted room can be read from a backup, but is not merged into its own chat', async () => {
   await command(`POST /api/rooms/${acme}/delete`, { confirm: true });
   await type(commandsOf('deleting.md', 'Read a deleted room'));
