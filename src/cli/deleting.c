@@ -44,10 +44,10 @@ static void print_response(const struct cli *cli, const struct json *body)
 }
 
 /* Prints the node's summary, except after the confirmation. Returns an exit code. */
-static int request(struct admin *admin, const struct proposal *proposal, bool confirms)
+static int request(struct admin *admin, const struct proposal *proposal, bool confirms,
+                   struct client_response *result)
 {
     struct admin_call call = {.method = "GET"};
-    LOCAL_RESPONSE(result);
     LOCAL_BUF(path, TEXT_MAX);
     LOCAL_BUF(body, TEXT_MAX);
     buf_add(&path, slice_of("/api"));
@@ -65,24 +65,56 @@ static int request(struct admin *admin, const struct proposal *proposal, bool co
         call = (struct admin_call){.method = "POST", .body = buf_slice(&body)};
     if (confirms) call.if_unknown = "it is not known whether this was done: run it again";
     call.path = buf_slice(&path);
-    int code = admin_call(admin, &call, &result);
-    if (code == 0 && !confirms) print_response(admin->cli, result.json);
+    int code = admin_call(admin, &call, result);
+    if (code == 0 && !confirms) print_response(admin->cli, result->json);
     return code;
+}
+
+static void choose_bin(struct proposal *proposal)
+{
+    proposal->verb = "bin";
+    proposal->done = proposal->undoes ? "The room is out of the bin."
+                                      : "The room is in the bin. --undo takes it out again.";
+}
+
+/* Like cli_confirm, for the deletion of a room that could go into the bin instead. */
+static int offer_bin(const struct admin *admin, struct proposal *proposal)
+{
+    char answer[CLI_ANSWER_SIZE];
+    if (!cli_ask(admin->cli, "Type bin to keep it in the bin for 30 days, or yes to delete it now",
+                 answer))
+        return cli_usage_error(admin->cli, admin->command,
+                               "nothing was done: use --bin --yes to keep the room in the bin for "
+                               "30 days, or --yes to delete it now");
+    if (strcmp(answer, "bin\n") == 0)
+        choose_bin(proposal);
+    else if (strcmp(answer, "yes\n") != 0)
+        return admin_report(admin, CLI_REJECTED, "nothing was done.");
+    return CLI_DONE;
+}
+
+/* Prints the summary, and asks if that is needed. The answer may change the proposal. */
+static int propose(struct admin *admin, const struct args *args, struct proposal *proposal)
+{
+    LOCAL_RESPONSE(summary);
+    int code = request(admin, proposal, false, &summary);
+    if (code != 0 || proposal->done == NULL || args_has(args, "yes")) return code;
+    return json_flag(summary.json, "may_bin") ? offer_bin(admin, proposal)
+                                              : cli_confirm(admin->cli, admin->command);
 }
 
 int proposal_run(const struct args *args, const struct proposal *proposal)
 {
     struct admin admin = admin_of(args);
-    if (is_bad(proposal->name))
-        return args_error(args, "an argument is empty, too long or not UTF-8");
+    struct proposal chosen = *proposal;
+    LOCAL_RESPONSE(result);
+    if (is_bad(chosen.name)) return args_error(args, "an argument is empty, too long or not UTF-8");
     int code = admin_open(&admin);
-    if (code == 0 && !proposal->undoes) code = request(&admin, proposal, false);
-    if (code == 0 && proposal->done != NULL) {
-        if (!args_has(args, "yes") && !proposal->undoes)
-            code = cli_confirm(args->cli, admin.command);
-        if (code == 0) code = request(&admin, proposal, true);
+    if (code == 0 && !chosen.undoes) code = propose(&admin, args, &chosen);
+    if (code == 0 && chosen.done != NULL) {
+        code = request(&admin, &chosen, true, &result);
         if (code == 0) {
-            fprintf(args->cli->out, "%s\n", proposal->done);
+            fprintf(args->cli->out, "%s\n", chosen.done);
             diagnosis_print_stale(&admin);
         }
     }
@@ -113,11 +145,7 @@ static int run_delete_room(const struct args *args)
                                 .undoes = args_has(args, "undo")};
     if (proposal.undoes && args_has(args, "bin"))
         return args_error(args, "give either --bin or --undo");
-    if (proposal.undoes || args_has(args, "bin")) {
-        proposal.verb = "bin";
-        proposal.done = proposal.undoes ? "The room is out of the bin."
-                                        : "The room is in the bin. --undo takes it out again.";
-    }
+    if (proposal.undoes || args_has(args, "bin")) choose_bin(&proposal);
     return proposal_run(args, &proposal);
 }
 
@@ -148,7 +176,8 @@ const struct cli_command delete_room_command = {
     .arguments = "ROOM [--bin | --undo] [--yes]",
     .summary = "deletes a room with all its messages, at once or after 30 days",
     .help = "ROOM is a name, or the key in the URL of a private room. The name is free "
-            "afterwards.\n" SHARED_HELP,
+            "afterwards.\nThe question offers the bin. With --yes alone, the room is deleted at "
+            "once.\n" SHARED_HELP,
     COMMAND_OPTIONS(room_options),
     .words_max = 1,
     .without_words = "ROOM is missing",

@@ -14,7 +14,7 @@ export async function answerOnTerminal(line, answer, options) {
   let shown = '';
   script.stdout.on('data', text => {
     shown += text;
-    if (shown.endsWith('Type yes: ')) script.stdin.write(`${answer}\n`);
+    if (/Type (yes|bin .*): $/.test(shown)) script.stdin.write(`${answer}\n`);
   });
   await once(script, 'close');
   return shown;

@@ -24,6 +24,11 @@ void reply_deletion(struct request_context *ctx, const struct task *task)
     json_add_text(body, "summary", task->summary);
     json_add_u64(body, "messages", task->tally.messages);
     json_add_bool(body, "done", !task->is_unconfirmed);
+    if (task->tally.kind == EVENT_ROOM_DELETED && task->is_unconfirmed) {
+        const struct room_card *card = context_card(ctx, task->room); /* NULL without accounts */
+        json_add_bool(body, "may_bin",
+                      card != NULL && !card_is_direct(card) && !card->state.is_binned);
+    }
     context_end_json(ctx, 200);
 }
 

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, test as alone } from 'node:test';
-import { Cluster, run } from '../../lib/cluster.mjs';
+import { Cluster, program, run } from '../../lib/cluster.mjs';
 import { filesWith, verified } from '../../lib/erasure.mjs';
 import { download, sendFiles } from '../../lib/files.mjs';
 import { assertError } from '../../lib/http.mjs';
@@ -14,6 +14,7 @@ import { noOldRelease, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { story } from '../../lib/story.mjs';
 import { Guest, addPerson, ask, must, operate, startTeam } from '../../lib/team.mjs';
+import { answerOnTerminal } from '../../lib/terminal.mjs';
 import { becomes, deadline, until } from '../../lib/wait.mjs';
 
 const limit = { timeout: deadline(120_000) };
@@ -112,6 +113,29 @@ test('a room that newcomers join is one again after the bin, and after archiving
   await becomes(state, 'archived');
   await as('ola', 'PATCH /api/rooms/own', { archived: false });
   await becomes(state, 'default');
+});
+
+test('the question of delete-room offers the bin first, if the room can go there', async () => {
+  const env = {
+    ...process.env,
+    LIVETEA_NODE: node.url,
+    LIVETEA_NODE_SECRET_FILE: cluster.secretFile,
+  };
+  const answer = (room, word) =>
+    answerOnTerminal(`${program} delete-room '${room}'`, word, { env });
+  const create = async name => (await as('ola', 'POST /api/rooms', { name, private: true })).room;
+  const [old, spam] = [await create('Old'), await create('Spam')];
+  const { code, err } = await cluster.cli(['delete-room', old, '--node', node.url]);
+  assert.match(err, /nothing was done: use --bin --yes .* or --yes/);
+  assert.equal(code, 2);
+  assert.match(await answer(old, 'y'), /Type bin .*, or yes .*nothing was done/s);
+  assert.match(await answer(old, 'bin'), /The room is in the bin\./);
+  await isBinned(old, true);
+  const direct = (await as('ola', 'POST /api/direct', { with: ['kari'] })).room;
+  for (const room of [old, direct]) assert.match(await answer(room, 'no'), /Go on\? Type yes/);
+  assert.match(await answer(spam, 'yes'), /The room is deleted\./);
+  await command('delete-room', old, '--yes');
+  for (const room of [old, spam]) await becomes(() => cardOf('ola', room), undefined);
 });
 
 test('after a restore, an import or a recovery, the 30 days begin again', async () => {
