@@ -181,16 +181,30 @@ static void send_now_keeps_a_repeat_and_ignores_the_date(void **state)
 {
     struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
     use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
+    uint64_t repeat = id;
     is_date_unconfirmed = true;
     for (unsigned repeats = 0; repeats < 2; repeats++) {
         assert_string_equal(use_on_last(fixture, &action_schedule_now, "click"), "");
         assert_int_equal(run_send_jobs(fixture), repeats == 0);
+        id = repeat;
     }
     team_ms = time_of("2027-03-01T09:00:00Z");
     assert_int_equal(listed(fixture)->due_ms, team_ms);
     assert_int_equal(run_send_jobs(fixture), 0);
     is_date_unconfirmed = false;
     assert_int_equal(run_send_jobs(fixture), 1);
+}
+
+static void send_now_does_not_begin_a_repeat_early(void **state)
+{
+    struct fixture *fixture = begin(state, "2027-01-10T06:00:00Z");
+    use(fixture, &action_schedule, IN_TEA "&repeat=mon&due=2027-03-01T09:00:00Z&time_zone=UTC");
+    uint64_t repeat = id;
+    assert_string_equal(use_on_last(fixture, &action_schedule_now, "click"), "");
+    assert_int_equal(run_send_jobs(fixture), 1);
+    id = repeat;
+    assert_int_equal(account_of_person(&fixture->chat, OLA)->schedules_count, 1);
+    assert_int_equal(listed(fixture)->due_ms, time_of("2027-03-01T09:00:00Z"));
 }
 
 static void a_lapsed_role_does_not_mention_all_later(void **state)
@@ -570,6 +584,7 @@ int main(void)
         STORE_TEST(a_weekday_message_keeps_its_local_time),
         STORE_TEST(a_cancellation_and_its_message_exclude_each_other),
         STORE_TEST(send_now_keeps_a_repeat_and_ignores_the_date),
+        STORE_TEST(send_now_does_not_begin_a_repeat_early),
         STORE_TEST(a_lapsed_role_does_not_mention_all_later),
         STORE_TEST(a_repeated_form_schedules_once),
         STORE_TEST(a_paused_schedule_goes_on_when_it_is_confirmed),
