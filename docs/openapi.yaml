@@ -1747,6 +1747,7 @@ paths:
         It is sent in your name, once for each time. Besides the errors of a message, there are
         422 `invalid_due`, `invalid_day` and `invalid_time_zone`, and 409 `too_many_scheduled`.
         With `replaces`, there are also 404 `no_schedule` and 409 `too_late`.
+        With `key`, there is 409 `id_used`.
       security: *person
       requestBody:
         required: true
@@ -1763,6 +1764,11 @@ paths:
                 replaces: {type: integer, format: int64, description: 'The id of the one to replace, which stays the same. Send all fields again'}
                 repeat: *days
                 time_zone: {type: string, description: 'Needed with `repeat`, which keeps the time of day that `due` has in this zone'}
+                key:
+                  type: string
+                  description: >-
+                    An idempotency key, such as a UUID. A retry with the same key changes nothing,
+                    and gets the same `id`, at any node. Use a new key for each message and edit
       responses:
         '201': &scheduled
           description: The id of the scheduled message

@@ -125,6 +125,21 @@ test('a message is scheduled, edited and sent once, and another is cancelled', l
   await erased('first draft', 'never mind');
 });
 
+test('a request that is repeated with its key schedules once', limit, async () => {
+  const [una, per] = [await addPerson(cluster, 'una'), await addPerson(cluster, 'per')],
+    room = await addRoom('retries'),
+    request = body(room, 'once', { key: 'first' });
+  const { id } = await must(node, POST, una, request);
+  assert.deepEqual(await must(node, POST, una, request), { id });
+  for (const other of [{ text: 'twice' }, { due: inMinutes(40) }, { text: 'x', replaces: id }])
+    assertError(await ask(node, POST, una, { ...request, ...other }), 409, 'id_used');
+  assert.notEqual((await must(node, POST, per, request)).id, id, 'each person has their own keys');
+  clock.pass(32);
+  for (const who of [una, per]) await untilSent(who);
+  assert.deepEqual(await must(node, POST, una, request), { id });
+  assert.deepEqual([await items(una), await texts(room)], [[], ['once', 'once']]);
+});
+
 test('bad input and broken rules get a clear error when scheduling', limit, async () => {
   const ola = await addPerson(cluster, 'ola'),
     guest = await addPerson(cluster, 'guest', { role: 'guest' }),
