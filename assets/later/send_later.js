@@ -8,7 +8,6 @@ import { commandIn } from "../box/commands.js";
 import { crowdHere, isMeant, strayCommand, unseenCrowd } from "./doubts.js";
 import { Options } from "../dialogs/options.js";
 import { labelled } from "./own_form.js";
-import { fieldValue } from "./later_times.js";
 import { TimeForm } from "./time_form.js";
 import { tr } from "../base/words.js";
 /** @import { Box } from "../box/box.js" */
@@ -25,6 +24,10 @@ const ROWS_MAX = 5;
 const TEXT_MAX = 60_000; // bytes of JSON; a frame has little more
 
 const { make } = Options;
+
+const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+/** Returns the minutes since midnight, in the browser's zone. @param {Date} date */
+const minuteOf = date => 60 * date.getHours() + date.getMinutes();
 
 /** Adds a request to the outbox.
  * @param {LaterWorld} world @param {string} room @param {string} text
@@ -55,8 +58,9 @@ export function schedule(world, form, { room, thread }, typed, more = {}) {
   if (problem) return problem;
   const fields = { due: form.due.toISOString() };
   const repeat = form.days.map(day => DAY_NAMES[day]);
-  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
-  if (repeat.length) Object.assign(fields, { repeat, time_zone: timeZone });
+  // The node's rules for the zone may differ, so it must not derive the time of day from `due`.
+  const minute = `${minuteOf(form.due)}`;
+  if (repeat.length) Object.assign(fields, { repeat, time_zone: ownZone(), minute });
   const draft = thread ? `${room}#${thread}` : room;
   const message = { kind: "schedule_set", thread, draft, ...more };
   request(world, room, text, { ...message, fields: { ...fields, ...more.fields } });
@@ -141,9 +145,10 @@ function edit(world, row) {
   const parts = { title: tr("Edit scheduled message"), yes: tr("Save"), start, days, doubts };
   const { area } = askMessage(world, text, { ...parts, partner: partnerIn(row) }, (form, typed) => {
     const fields = { replaces: id };
-    const clock = (/** @type {Date} */ date) => fieldValue(date).slice(-5);
-    if (days.length && `${form.days.sort()}` === `${days}` && clock(form.due) === clock(start))
+    const keepsClock = days.length > 0 && minuteOf(form.due) === minuteOf(start);
+    if (keepsClock && `${form.days.sort()}` === `${days}`)
       Object.assign(fields, { repeat: stored.map(day => DAY_NAMES[day]), time_zone: zone, minute });
+    else if (keepsClock && zone === ownZone()) Object.assign(fields, { minute });
     const more = typed === text ? { fields, draft: undefined } : { fields };
     return schedule(world, form, { room, thread }, typed, more);
   });

@@ -148,6 +148,29 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await becomes(items, [{ ...item, text: 'ohayou' }]);
   });
 
+  test('a repeat keeps the typed time, although the node has other rules', limit, async t => {
+    // The browser keeps Oslo's clock, and claims a zone that the node puts an hour earlier.
+    await desk.page.evaluate(() => {
+      const { prototype } = Intl.DateTimeFormat;
+      const { resolvedOptions } = prototype;
+      prototype.resolvedOptions = function () {
+        return { ...resolvedOptions.call(this), timeZone: 'Europe/London' };
+      };
+      window.restoreZone = () => Object.assign(prototype, { resolvedOptions });
+    });
+    t.after(() => desk.page.evaluate(() => void window.restoreZone()));
+    for (const [start, text] of [
+      ['#lobby', 'stand-up'],
+      ['me to', 'stretch'],
+    ]) {
+      await desk.box.fill(`/remind ${start} ${text} every Monday at 9:30`);
+      await desk.box.press('Enter');
+      await desk.page.getByText('First on').waitFor();
+      await desk.page.keyboard.press('Enter');
+      assert.equal(await row(phone, text).getAttribute('data-minute'), '570');
+    }
+  });
+
   test("a direct conversation also shows the other person's time", limit, async () => {
     await must(node, 'PATCH /api/me/notifications', ola, { time_zone: 'Asia/Kathmandu' });
     const { room } = await must(node, 'POST /api/direct', kari, { with: ['ola'] });
