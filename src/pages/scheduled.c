@@ -117,9 +117,19 @@ static void fill_repeat(struct scheduled_row *row, const struct live *live,
     row->repeats = arena_move(arena, &text);
 }
 
+/* A paused message that has no button Confirm must not ask for one. */
+static const char *pause_reason(const struct scheduled_row *row)
+{
+    if (row->resume != NULL) return chat_rejection_message(CHAT_RESTORED);
+    if (!row->may_change) return N_("It is paused for safety.");
+    return N_("It is paused for safety, and its time has passed. Edit it or send it now only if "
+              "you wrote it and still want it.");
+}
+
 static void fill_state(struct scheduled_row *row, const struct live *live,
                        const struct scheduled *schedule)
 {
+    const struct page_host *host = page_host(live->host);
     uint8_t language = live->locale.language;
     enum chat_rejection failure = failure_of(live, schedule);
     /* Translators: the state of a message that is sent later, and the heading above such ones. */
@@ -130,10 +140,12 @@ static void fill_state(struct scheduled_row *row, const struct live *live,
     /* Translators: the state of a scheduled message. */
     row->mark = is_paused ? tr(language, "Paused") : tr(language, "Not sent");
     row->classes = "unread";
-    row->reason = tr(language, chat_rejection_message(failure));
     row->is_past_reason = !is_paused && failure != CHAT_LATE;
     if (row->may_change && (schedule->days != 0 || schedule->due_ms > live_wall_ms(live)))
         row->resume = is_paused ? tr(language, "Confirm") : tr(language, "Schedule again");
+    if (row->resume != NULL && schedule->days == 0) /* the button goes when that time passes */
+        host->refresh_at(host->owner, live, schedule->due_ms);
+    row->reason = tr(language, is_paused ? pause_reason(row) : chat_rejection_message(failure));
 }
 
 static int by_urgency(const void *left, const void *right)

@@ -347,16 +347,20 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
   test('after a restore, a message waits for its confirmation', limit, async () => {
     const backup = path.join(cluster.dir, 'backup');
     await schedule('still wanted');
+    await schedule('overdue', { due: inMinutes(5) });
     await outputOf(cluster.cli(['backup', backup]));
     await browser.closeTabs();
     await node.stop();
     fs.rmSync(node.dataDir, { recursive: true });
     const where = ['--data-dir', node.dataDir, '--node-name', node.name];
     await outputOf(run(['restore', backup, ...where], { env: clock.env }));
+    clock.pass(6);
     await node.start().ready();
     kari = await signIn(node, 'kari');
     const tab = await visit('/-/later');
     await row(tab, /still wanted.*for safety.*Paused/s).waitFor();
+    assert.match(await row(tab, 'overdue').textContent(), /its time has passed\. Edit it or send/);
+    assert.doesNotMatch(await row(tab, 'overdue').textContent(), /Confirm/);
     await pressIn(tab, 'still wanted', 'Confirm');
     await row(tab, /still wanted\s*Scheduled/).waitFor();
     assert.equal((await stored('still wanted')).failed, undefined);
