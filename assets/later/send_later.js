@@ -8,6 +8,7 @@ import { commandIn } from "../box/commands.js";
 import { crowdHere, isMeant, strayCommand, unseenCrowd } from "./doubts.js";
 import { Options } from "../dialogs/options.js";
 import { labelled } from "./own_form.js";
+import { PollFields, readPoll } from "../polls/poll_fields.js";
 import { TimeForm } from "./time_form.js";
 import { tr } from "../base/words.js";
 /** @import { Box } from "../box/box.js" */
@@ -71,23 +72,34 @@ export function schedule(world, form, { room, thread }, typed, more = {}) {
 const partnerIn = ({ partner = "", partnerZone } = {}) =>
   partnerZone ? { name: partner, zone: partnerZone } : undefined;
 
-/** Opens the form for a message. @param {LaterWorld} world @param {string} text
+/** Opens the form for a message. A poll gets its own fields, which write their text into `area`.
+ * @param {LaterWorld} world @param {string} text
  * @param {Partial<import("./time_form.js").Parts> & {doubts: (text: string) => Doubts}} parts
  * @param {(form: TimeForm, text: string) => string | Promise<string>} save */
 export function askMessage(world, text, parts, save) {
   const area = make("textarea", { value: text, dir: "auto" });
   area.rows = Math.min(Math.max(text.split("\n").length, 2), ROWS_MAX);
-  const content = [labelled(tr("Message"), area), ...(parts.content ?? [])];
+  const read = readPoll(text);
+  const poll = read && new PollFields(read);
+  poll?.onChange(() => {
+    area.value = poll.text;
+  });
+  const content = [
+    ...(poll?.elements ?? [labelled(tr("Message"), area)]),
+    ...(parts.content ?? []),
+  ];
   // Translators: "Schedule" is a verb, on the button of the form Send later.
   const all = { title: tr("Send later"), yes: tr("Schedule"), ...parts, content, canRepeat: true };
   const form = new TimeForm(world, all, async () => {
     const { value } = area;
+    const problem = poll?.check();
+    if (problem) return problem;
     const isWanted = await isMeant(parts.doubts(value), value, all.yes);
     // The user may have typed or cancelled while the node was asked.
     return isWanted && form.dialog.open && area.value === value ? save(form, value) : null;
   });
   if (!text) area.focus();
-  return { form, area };
+  return { form, area, field: poll ?? area };
 }
 
 /** Returns what a scheduled message could not keep of the box's draft, or "". @param {Box} box */
@@ -143,7 +155,7 @@ function edit(world, row) {
     unseenCrowd(world, typed, text, !!thread),
   ];
   const parts = { title: tr("Edit scheduled message"), yes: tr("Save"), start, days, doubts };
-  const { area } = askMessage(world, text, { ...parts, partner: partnerIn(row) }, (form, typed) => {
+  const { field } = askMessage(world, text, { ...parts, partner: partnerIn(row) }, (form, typed) => {
     const fields = { replaces: id };
     const keepsClock = days.length > 0 && minuteOf(form.due) === minuteOf(start);
     if (keepsClock && `${form.days.sort()}` === `${days}`)
@@ -152,7 +164,7 @@ function edit(world, row) {
     const more = typed === text ? { fields, draft: undefined } : { fields };
     return schedule(world, form, { room, thread }, typed, more);
   });
-  area.focus();
+  field.focus();
 }
 
 /** Handles a button of a scheduled message's row.

@@ -207,7 +207,7 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await row(phone, /Kari.*water the plants/s).waitFor();
   });
 
-  test('a poll is scheduled from its form, and takes votes when it is sent', limit, async () => {
+  test('a poll is scheduled and edited in its form, and then takes votes', limit, async () => {
     const text = '🗳️ Lunch?\n1️⃣ Soup\n2️⃣ Salad';
     const form = desk.page.getByRole('dialog', { name: 'New poll' });
     await desk.type('/poll Lunch?');
@@ -217,9 +217,19 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await button(desk, /Next Monday/).press('Enter');
     await stored(text);
     assert.deepEqual([await desk.text, await copiesOf(text)], ['', 0]);
-    await pressIn(phone, 'Lunch?', 'Send now');
-    await desk.page.locator('.vote[aria-pressed]', { hasText: 'Salad' }).click();
-    await button(desk, /Salad 1 vote/).waitFor();
+    await pressIn(phone, 'Lunch?', 'Edit');
+    const options = phone.page.getByLabel('Options');
+    assert.equal(await options.inputValue(), 'Soup\nSalad');
+    await options.fill('Soup');
+    await button(phone, 'Save').tap();
+    await phone.page.getByText('Write 2 to 10 options').waitFor();
+    await options.fill('Soup\nSalad\nMaybe');
+    await phone.page.getByLabel('Allow several answers').tap();
+    await button(phone, 'Save').tap();
+    await stored('🗳️☑️ Lunch?\n1️⃣ Soup\n2️⃣ Salad\n3️⃣ Maybe');
+    await pressIn(phone, 'Maybe', 'Send now');
+    await desk.page.locator('.vote[aria-pressed]', { hasText: 'Maybe' }).click();
+    await button(desk, /Maybe 1 vote/).waitFor();
   });
 
   test('a mention of many, or a command, asks as it does when it is sent', limit, async () => {

@@ -88,7 +88,7 @@ step('Ola schedules a poll, and an image of his node is taken', async () => {
 step('he edits the poll, and gets a new login and name', async () => {
   await ola.tab.open(`${nodeOf(ola).url}/-/later`);
   await scheduledRow(QUESTION).getByRole('button', { name: 'Edit' }).click();
-  await ola.page.getByRole('dialog').getByRole('textbox', { name: 'Message' }).fill(POLL);
+  await ola.page.getByRole('dialog').getByLabel('Options').fill('Bremen\nHamburg\nLübeck');
   await chooseTime(POLL, { hours: 1.5 });
 
   await ada.page.goto(`${nodeOf(ada).url}/-/admin`);
