@@ -5,8 +5,10 @@ import { addStyle } from "../base/add_style.js";
 import { Ask } from "../dialogs/ask.js";
 import { Chooser } from "../dialogs/chooser.js";
 import { fieldValue, morningIn } from "./later_times.js";
+import { KeptFields } from "./kept_fields.js";
 import { Options } from "../dialogs/options.js";
 import { tr } from "../base/words.js";
+/** @import { Keeper } from "./kept_fields.js" */
 
 addStyle(style);
 
@@ -36,13 +38,15 @@ export class OwnForm {
   constructor(title, content, buttons, done) {
     const row = make("div", { className: "row" });
     this.done = done;
+    /** @type {KeptFields | null} */
+    this.kept = null;
     this.refusal = make("p", { className: "refusal", role: "alert" });
     this.form = make("form", { method: "dialog", noValidate: true }, make("h2", {}, title));
     this.form.append(...content, this.refusal, row);
     this.dialog = Chooser.open("", title, [this.form]);
     this.dialog.className = "ask own-form";
     this.dialog.onclick = null; // a stray click must not discard what was typed
-    let last = Ask.button(row, tr("Cancel"), () => this.dialog.close(), "quiet");
+    let last = Ask.button(row, tr("Cancel"), () => this.end(), "quiet");
     for (const [name, act] of Object.entries(buttons))
       last = Ask.button(row, name, () => this.run(act), "quiet");
     Object.assign(last, { type: "submit", className: "" });
@@ -50,6 +54,19 @@ export class OwnForm {
       event.preventDefault();
       event.stopPropagation();
     };
+  }
+
+  /** Lets the named fields outlast Escape and a reload. Call it once the form is filled in.
+   * @param {Keeper} keeper @param {string} name @param {string} origin  see kept_fields.js */
+  keep(keeper, name, origin) {
+    this.kept = new KeptFields(keeper, name);
+    this.kept.follow(this.form, origin);
+  }
+
+  /** Closes the dialog, and discards what was typed. */
+  end() {
+    this.kept?.forget();
+    this.dialog.close();
   }
 
   /** @param {string} sentence */
@@ -65,7 +82,7 @@ export class OwnForm {
     this.form.ariaBusy = null;
     this.explain(error ?? "");
     if (error !== "") return;
-    this.dialog.close();
+    this.end();
     this.done?.();
   }
 }

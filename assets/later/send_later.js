@@ -6,6 +6,7 @@
 import { Ask } from "../dialogs/ask.js";
 import { commandIn } from "../box/commands.js";
 import { crowdHere, isMeant, strayCommand, unseenCrowd } from "./doubts.js";
+import { KeptFields } from "./kept_fields.js";
 import { Options } from "../dialogs/options.js";
 import { labelled } from "./own_form.js";
 import { PollFields, readPoll } from "../polls/poll_fields.js";
@@ -77,7 +78,7 @@ const partnerIn = ({ partner = "", partnerZone } = {}) =>
  * @param {Partial<import("./time_form.js").Parts> & {doubts: (text: string) => Doubts}} parts
  * @param {(form: TimeForm, text: string) => string | Promise<string>} save */
 export function askMessage(world, text, parts, save) {
-  const area = make("textarea", { value: text, dir: "auto" });
+  const area = make("textarea", { name: "text", value: text, dir: "auto" });
   area.rows = Math.min(Math.max(text.split("\n").length, 2), ROWS_MAX);
   const read = readPoll(text);
   const poll = read && new PollFields(read);
@@ -132,7 +133,7 @@ export async function sendLater(world, box) {
   ];
   askMessage(world, text, { partner, done, doubts }, (form, typed) =>
     schedule(world, form, { room, thread }, typed),
-  );
+  ).form.keep(box, `later ${place}`, text);
 }
 
 /** Returns how many days the browser's date is ahead of a zone's, from 0 to 6.
@@ -155,7 +156,7 @@ function edit(world, row) {
     unseenCrowd(world, typed, text, !!thread),
   ];
   const parts = { title: tr("Edit scheduled message"), yes: tr("Save"), start, days, doubts };
-  const { field } = askMessage(world, text, { ...parts, partner: partnerIn(row) }, (form, typed) => {
+  const opened = askMessage(world, text, { ...parts, partner: partnerIn(row) }, (form, typed) => {
     const fields = { replaces: id };
     const keepsClock = days.length > 0 && minuteOf(form.due) === minuteOf(start);
     if (keepsClock && `${form.days.sort()}` === `${days}`)
@@ -164,7 +165,10 @@ function edit(world, row) {
     const more = typed === text ? { fields, draft: undefined } : { fields };
     return schedule(world, form, { room, thread }, typed, more);
   });
-  field.focus();
+  // The next time of a repeat moves on by itself, which does not outdate an edit.
+  const origin = [text, row.days, zone, days.length ? minute : row.due].join("\n");
+  opened.form.keep(world.boxes[0], `edit ${id}`, origin);
+  opened.field.focus();
 }
 
 /** Handles a button of a scheduled message's row.
@@ -180,6 +184,7 @@ export async function change(world, row, deed) {
       text: tr("It will not be sent, and its text is deleted."),
     };
     if ((await Ask.show({ ...question, yes: tr("Delete"), isBad: true })) === null) return;
+    new KeptFields(world.boxes[0], `edit ${id}`).forget();
   }
   const kind = `schedule_${deed}`;
   if (!world.outbox.messages.some(one => one.kind === kind && one.fields?.id === id))

@@ -33,7 +33,7 @@ export class TimeForm extends OwnForm {
   constructor({ shortTime }, parts, save) {
     const { title, yes, content = [], start, canRepeat, days = [], partner, done } = parts;
     const list = make("div", { className: "presets" });
-    const time = timeField();
+    const time = Object.assign(timeField(), { name: "time" });
     const repeat = new RepeatField();
     const summary = make("p", { className: "summary", role: "status" });
     const fields = [...content, list, labelled(tr("Another date and time"), time)];
@@ -51,7 +51,7 @@ export class TimeForm extends OwnForm {
     this.due = new Date(time.value);
     /** @type {Reading} what was read from a text */
     this.typed = {};
-    time.oninput = repeat.element.onchange = () => {
+    time.oninput = repeat.element.oninput = () => {
       if (!checkTime(this.first, new Date())) this.due = new Date(this.first);
       this.show();
     };
@@ -86,6 +86,14 @@ export class TimeForm extends OwnForm {
   /** Whether the chosen time is the one that was read from a text. */
   get isAsTyped() {
     return !!this.typed.due && fieldValue(this.typed.due) === fieldValue(this.due);
+  }
+
+  /** A restored repeat turns off the preset that has the focus.
+   * @param {Parameters<OwnForm["keep"]>} given */
+  keep(...given) {
+    const hadFocus = this.list.contains(document.activeElement);
+    super.keep(...given);
+    if (hadFocus && this.list.inert) this.time.focus();
   }
 
   /** Returns what is wrong with the field, or "". */

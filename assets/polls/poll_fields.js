@@ -36,13 +36,14 @@ export class PollFields {
   constructor({ question, options, isMultiple = false }) {
     this.question = make("input", {
       type: "text",
+      name: "question",
       value: question,
       dir: "auto",
       autocomplete: "off",
     });
     const rows = options.length ? Math.min(options.length + 1, ROWS) : ROWS;
-    this.options = make("textarea", { rows, value: options.join("\n"), dir: "auto" });
-    this.several = make("input", { type: "checkbox", checked: isMultiple });
+    this.options = make("textarea", { name: "options", rows, value: options.join("\n"), dir: "auto" });
+    this.several = make("input", { type: "checkbox", name: "several", checked: isMultiple });
     this.elements = [
       labelled(tr("Question"), this.question),
       labelled(tr("Options, one on each line"), this.options),

@@ -39,6 +39,7 @@ export function open({ rest, box }) {
     make("p", {}, tr("Votes are not anonymous. Everybody who reads this room can see them.")),
   ];
   const later = arrow() ? { [tr("Send later")]: choose(true) } : {}; // it needs an account
-  new OwnForm(tr("New poll"), content, { ...later, [tr("Send")]: choose(false) }, send);
+  const buttons = { ...later, [tr("Send")]: choose(false) };
+  new OwnForm(tr("New poll"), content, buttons, send).keep(box, `poll ${place}`, rest);
   poll.focus();
 }

@@ -232,6 +232,70 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await button(desk, /Maybe 1 vote/).waitFor();
   });
 
+  test('a form keeps its fields after Escape, but only for its own place', limit, async () => {
+    const dialog = desk.page.getByRole('dialog');
+    const values = () =>
+      dialog
+        .locator('textarea, input:not([type=checkbox]), :checked')
+        .evaluateAll(fields => fields.map(field => field.value));
+    const escape = async () => {
+      await desk.page.keyboard.press('Escape');
+      await dialog.waitFor({ state: 'detached' });
+    };
+    const opener = command => async () => {
+      await desk.box.fill(command);
+      await button(desk, 'Send later').click();
+      await dialog.waitFor();
+    };
+    const time = inMinutes(20 * DAY)
+      .toISOString()
+      .slice(0, 16);
+    await must(node, 'POST /api/rooms', kari, { name: 'elsewhere' });
+    for (const [open, fields, tick] of [
+      [opener('hello'), { Message: 'hello again', 'date and time': time }, 'Tue'],
+      [opener('/poll'), { Question: 'Tea?', Options: 'Yes\nNo' }, 'several'],
+      [opener('/remind'), { Note: 'call Bo', 'date and time': time }, 'Fri'],
+    ]) {
+      await open();
+      const fresh = await values();
+      for (const [label, value] of Object.entries(fields))
+        await dialog.getByLabel(label).fill(value);
+      await dialog.getByLabel(tick).check();
+      const typed = await values();
+      await escape();
+      for (const [room, expected] of [
+        ['elsewhere', fresh],
+        ['lobby', typed],
+      ]) {
+        await go(desk, `/${room}`);
+        await desk.page.locator(`#compose-form[action$="/${room}"]`).waitFor();
+        await open();
+        assert.deepEqual(await values(), expected);
+        await dialog.getByRole('button', { name: 'Cancel' }).click();
+      }
+      await open();
+      assert.deepEqual(await values(), fresh, 'Cancel has discarded it');
+      await escape();
+    }
+
+    const { id } = await schedule('one');
+    await schedule('two');
+    await go(desk, '/-/later');
+    const textInEdit = async (text, typed) => {
+      await pressIn(desk, text, 'Edit');
+      const field = dialog.getByRole('textbox', { name: 'Message' });
+      if (typed) await field.fill(typed);
+      const shown = await field.inputValue();
+      await escape();
+      return shown;
+    };
+    await textInEdit('one', 'half an edit');
+    await desk.open(desk.page.url());
+    assert.deepEqual([await textInEdit('two'), await textInEdit('one')], ['two', 'half an edit']);
+    await schedule('newer', { replaces: id });
+    assert.equal(await textInEdit('newer'), 'newer');
+  });
+
   test('a mention of many, or a command, asks as it does when it is sent', limit, async () => {
     const question = tab => tab.page.getByRole('dialog', { name: /\?$/ });
     const answer = async (tab, title, name) => {
