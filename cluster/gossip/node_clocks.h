@@ -29,14 +29,14 @@ enum {
 };
 
 struct wall_clock {     /* begins as zeros */
-    int64_t offset;     /* wall clock minus monotonic clock, as last believed */
+    int64_t offset;     /* wall clock minus boot-time clock, as last believed */
     bool is_known;      /* offset is set */
-    uint64_t doubts_ms; /* monotonic time at which the present doubt began; 0 = none */
+    uint64_t doubts_ms; /* boot-time clock at which the present doubt began; 0 = none */
 };
 
 struct wall_clock_view {
     int64_t own_ms;  /* this node's wall clock */
-    uint64_t now_ms; /* monotonic */
+    uint64_t now_ms; /* clock_boot_ms */
     int64_t last_ms; /* time of the newest message; 0 = none */
     size_t others_count;
     int64_t others_ms[WALL_CLOCK_OTHERS_MAX]; /* wall clocks of other nodes now */
@@ -59,7 +59,7 @@ struct clocks { /* after the start, only node_clocks.c changes it */
     uint64_t future_log_ms;      /* when a message from the future was last logged */
 };
 
-/* Returns the time for messages that are proposed now. */
+/* Returns the time for messages that are proposed now. Also updates the trusted date. */
 int64_t node_message_time(struct node *node, uint64_t now_ms);
 /* On the leader, before it proposes commands at `time_ms`: sets the time back, if that is due. */
 void node_set_time_back(struct node *node, int64_t time_ms);

@@ -26,6 +26,11 @@ uint64_t clock_ms(void)
     return clock_ns() / 1000000U;
 }
 
+uint64_t clock_boot_ms(void)
+{
+    return nanoseconds(CLOCK_BOOTTIME) / 1000000U;
+}
+
 int64_t clock_wall_ms(void)
 {
     return (int64_t)(nanoseconds(CLOCK_REALTIME) / 1000000U);

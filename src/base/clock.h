@@ -12,6 +12,9 @@ struct buf;
 uint64_t clock_ns(void);     /* monotonic */
 uint64_t clock_ms(void);     /* monotonic */
 int64_t clock_wall_ms(void); /* since 1970, UTC */
+/* Monotonic, but it also counts the time in which the machine was suspended. Compare the wall clock
+ * with this one to find its jumps. */
+uint64_t clock_boot_ms(void);
 
 /* Appends a time in RFC 3339, UTC: "2026-11-23T08:32:51.204Z", or without the milliseconds. */
 void clock_add_rfc3339(struct buf *buf, int64_t wall_ms, int with_ms);

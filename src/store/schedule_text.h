@@ -8,3 +8,5 @@
  * reader's own account. Returns false if the store lacks the event yet, or has erased it. */
 bool schedule_add_text(struct buf *out, struct event_reader *reader,
                        const struct scheduled *schedule);
+/* Returns the time of its event, in a short read of its own. 0 = this node cannot read it now. */
+int64_t schedule_set_ms(struct event_reader *reader, const struct scheduled *schedule);

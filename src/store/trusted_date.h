@@ -6,7 +6,8 @@
  * returns. So a clock that is wrong for three days deletes two days early, however wrong it is.
  *
  * A node cannot tell a jump from a long pause, so the same holds after it was stopped for over a
- * day. A date before 2020 comes from a dead battery, so the return from it is not a jump.
+ * day. A sleep that the boot-time clock shows is not a jump. Nor is the return from a date before
+ * 2020, which comes from a dead battery.
  *
  * Use it only to delete. Credentials are refused by the wall clock, which also dates new messages.
  *
@@ -21,14 +22,15 @@
 #define TRUSTED_DATE_FILE "clock"
 
 struct trusted_date {  /* zeros trust whatever the clock shows first */
-    int64_t offset_ms; /* wall clock minus monotonic clock, at the last update */
+    int64_t offset_ms; /* wall clock minus boot-time clock, at the last update */
     int64_t ahead_ms;  /* how far it lagged after the last jump; 0 = it has met the clock */
     int64_t until_ms;  /* wall clock at which that jump is confirmed; 0 = none */
     int64_t jump_ms;   /* the part of ahead_ms that until_ms confirms; all of it after a start */
-    bool was_running;  /* this process saw that jump, so no stop explains it */
+    int64_t left_ms;   /* wall clock just before that jump; 0 = a stop may explain the jump */
 };
 
-/* Notices a jump, or the end of the lag. `now_ms` is monotonic. Returns the trusted time. Pure. */
+/* Notices a jump, or the end of the lag. Returns the trusted time. `now_ms` is from
+ * clock_boot_ms. Pure. */
 int64_t trusted_date_update(struct trusted_date *date, int64_t wall_ms, uint64_t now_ms);
 /* Returns the trusted time now, since 1970. */
 int64_t trusted_date_now(struct trusted_date date);
@@ -39,9 +41,10 @@ int64_t trusted_date_meets_ms(struct trusted_date date);
 bool trusted_date_is_unconfirmed(struct trusted_date date);
 /* Is the jump unconfirmed, and also longer than a usual outage? */
 bool trusted_date_is_implausible(struct trusted_date date);
-/* Must work wait that cannot be undone, but is useless a day late? `agreed_ms` is the time that the
- * nodes agree on. It need not wait after a usual outage, or if the others outvote this clock. */
-bool trusted_date_doubts(struct trusted_date date, int64_t agreed_ms);
+/* For work that cannot be undone, but is useless a day late. It must wait if the event that ordered
+ * it has a time before the result, and so is older than the jump. Returns 0 after a usual outage,
+ * or if the others outvote this clock. `agreed_ms` is the time that the nodes agree on. */
+int64_t trusted_date_holds_before(struct trusted_date date, int64_t agreed_ms);
 
 /* Reads the file, and updates the result. If the file is missing or damaged, `last_ms` counts as
  * the last date that was seen; 0 trusts the clock. Blocks. */

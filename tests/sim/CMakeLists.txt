@@ -45,6 +45,7 @@ target_link_libraries(livetea_simulation PUBLIC livetea_cluster livetea_oracle l
     livetea_callbacks PkgConfig::RAFT PkgConfig::CRYPTO PkgConfig::CMOCKA)
 foreach(function
         clock_ns clock_ms clock_wall_ms crypto_random log_enabled log_line # process.c
+        clock_boot_ms
         EVP_CIPHER_CTX_new EVP_CIPHER_CTX_free
         getaddrinfo log_check_forget_beginning                             # names.c, raft_disk.c
         write ftruncate fsync unlink link mkdir statvfs file_list nftw     # file_disk.c

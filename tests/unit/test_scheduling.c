@@ -13,7 +13,8 @@
 
 static struct zones *zones;
 static struct config config;
-static bool is_date_unconfirmed, is_restored, has_lapsed_role, is_account_missing;
+static uint64_t held_number;
+static bool is_restored, has_lapsed_role, is_account_missing;
 static unsigned notes; /* that the jobs have written to OLA */
 static uint64_t id;    /* of the last schedule that an action was about */
 
@@ -29,7 +30,8 @@ static struct fixture *begin(void **state, const char *now)
     begin_team(*state);
     team_format = FORMAT_SCHEDULES;
     team_ms = time_of(now);
-    is_date_unconfirmed = is_restored = has_lapsed_role = is_account_missing = false;
+    held_number = 0;
+    is_restored = has_lapsed_role = is_account_missing = false;
     config.chat.restrictions.mention_all = 0;
     notes = 0;
     return *state;
@@ -105,7 +107,7 @@ static const char *use_on_last(struct fixture *fixture, const struct action *act
 static bool begin_job(const struct fixture *fixture, struct send_job *job)
 {
     struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones,
-                                 is_date_unconfirmed, team_format};
+                                 held_number, team_format};
     return send_job_begin(job, &view, account_of_person(&fixture->chat, OLA));
 }
 
@@ -182,7 +184,7 @@ static void send_now_keeps_a_repeat_and_ignores_the_date(void **state)
     struct fixture *fixture = begin(state, "2027-03-01T06:00:00Z");
     use(fixture, &action_schedule, IN_TEA WEEKDAYS "&due=2027-03-01T09:00:00Z&time_zone=UTC");
     uint64_t repeat = id;
-    is_date_unconfirmed = true;
+    held_number = UINT64_MAX;
     for (unsigned repeats = 0; repeats < 2; repeats++) {
         assert_string_equal(use_on_last(fixture, &action_schedule_now, "click"), "");
         assert_int_equal(run_send_jobs(fixture), repeats == 0);
@@ -191,7 +193,7 @@ static void send_now_keeps_a_repeat_and_ignores_the_date(void **state)
     team_ms = time_of("2027-03-01T09:00:00Z");
     assert_int_equal(listed(fixture)->due_ms, team_ms);
     assert_int_equal(run_send_jobs(fixture), 0);
-    is_date_unconfirmed = false;
+    held_number = 0;
     assert_int_equal(run_send_jobs(fixture), 1);
 }
 

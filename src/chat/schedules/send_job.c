@@ -38,7 +38,7 @@ static bool needs_something(const struct scheduled *schedule, const struct send_
     if (schedule_failure(schedule, view->directory.cluster) != CHAT_ACCEPTED)
         return !schedule->is_told && owner->is_active;
     return schedule->is_now ||
-           (!view->is_date_unconfirmed && schedule->due_ms <= view->directory.now_ms);
+           (schedule->number > view->held_number && schedule->due_ms <= view->directory.now_ms);
 }
 
 /* All schedules that one restore or one event has paused share one note. */

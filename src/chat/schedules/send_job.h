@@ -29,8 +29,10 @@ struct send_job_view {
     struct directory directory; /* its time is the one that the nodes agree on */
     const struct catalog *catalog;
     const struct zones *zones;
-    bool is_date_unconfirmed; /* then no time has come: store/trusted_date.h */
-    uint32_t format;          /* the cluster's data format */
+    /* Schedules up to this event are older than a jump of the date that is still unconfirmed
+     * (store/trusted_date.h), so their time has not come. 0 = there is no such jump. */
+    uint64_t held_number;
+    uint32_t format; /* the cluster's data format */
 };
 
 enum send_job_step {

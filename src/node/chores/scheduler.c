@@ -24,8 +24,6 @@ static struct send_job_view view_of(const struct web_thread *thread)
     struct send_job_view view = {.directory = web_thread_directory(thread),
                                  .catalog = thread->catalog,
                                  .zones = thread->zones,
-                                 .is_date_unconfirmed =
-                                     trusted_date_doubts(cluster->date, cluster->time_ms),
                                  .format = cluster->format};
     view.directory.now_ms = cluster->time_ms;
     return view;
@@ -62,11 +60,25 @@ static bool has_runner(const struct scheduler *scheduler, const struct account *
     return false;
 }
 
-static void start(struct scheduler *scheduler, const struct send_job_view *view,
+/* The owner's list is in the order of its events. */
+static uint64_t held_number(const struct web_thread *thread, const struct account *owner)
+{
+    const struct cluster_status *cluster = &thread->report->cluster;
+    if (owner->schedules_count == 0) return 0;
+    int64_t jumped_ms = trusted_date_holds_before(cluster->date, cluster->time_ms);
+    for (size_t i = owner->schedules_count; jumped_ms != 0 && i > 0; i--) {
+        const struct scheduled *schedule = &owner->schedules[i - 1];
+        if (schedule_set_ms(thread->reader, schedule) < jumped_ms) return schedule->number;
+    }
+    return 0;
+}
+
+static void start(struct scheduler *scheduler, struct send_job_view view,
                   const struct account *owner)
 {
     struct send_job job;
-    if (!send_job_begin(&job, view, owner) || has_runner(scheduler, owner)) return;
+    view.held_number = held_number(scheduler->thread, owner);
+    if (!send_job_begin(&job, &view, owner) || has_runner(scheduler, owner)) return;
     struct runner *runner = mem_new(sizeof *runner);
     *runner = (struct runner){.scheduler = scheduler, .job = job};
     if (!send_next(runner)) {
@@ -82,7 +94,7 @@ static void start_more(struct scheduler *scheduler, const struct send_job_view *
 {
     const struct web_thread *thread = scheduler->thread;
     while (scheduler->count < RUNNERS_MAX && scheduler->place < accounts_count(thread->accounts))
-        start(scheduler, view, accounts_at(thread->accounts, scheduler->place++));
+        start(scheduler, *view, accounts_at(thread->accounts, scheduler->place++));
 }
 
 /* Do the thread's tables show the step that has just ended? Otherwise a runner would repeat it. */
@@ -108,7 +120,7 @@ static void on_outcome(void *owner, const struct command *command, const struct 
     scheduler->count--;
     struct send_job_view view = view_of(thread);
     const struct account *person = accounts_find(thread->accounts, &runner->job.owner);
-    if (person != NULL && has_moved_on(&runner->job, person)) start(scheduler, &view, person);
+    if (person != NULL && has_moved_on(&runner->job, person)) start(scheduler, view, person);
     mem_free(runner);
     start_more(scheduler, &view);
 }

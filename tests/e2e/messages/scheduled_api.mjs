@@ -368,7 +368,7 @@ test('a restore pauses every schedule and sends no push; an export has none', li
   assert.match(notes[0], /restored/);
 });
 
-test('nothing is sent while a jump of the date is unconfirmed', limit, async () => {
+test('an unconfirmed jump of the date holds back only older messages', limit, async () => {
   let eva = await addPerson(cluster, 'eva');
   const room = await addRoom('dates');
   await schedule(eva, room, 'in forty days', { due: inMinutes(40 * DAY) });
@@ -379,6 +379,9 @@ test('nothing is sent while a jump of the date is unconfirmed', limit, async () 
   clock.pass(40 * DAY + 1);
   await node.start().ready();
   [eva, boss] = [await signIn(node, 'eva'), await signIn(node, 'boss')];
+  await schedule(eva, 'lobby', 'after the jump', { due: inMinutes(0) });
+  await until('the newer one is sent', async () => (await items(eva)).length === 2);
+  assert.equal((await texts('lobby')).at(-1), 'after the jump');
   clock.pass(DAY - 60);
   await until('the earlier date brings the reminder', async () => (await reminders(boss)) === 1);
   await must(node, `DELETE /api/me/later/${number}`, boss);
