@@ -1643,7 +1643,9 @@ paths:
       tags: [Accounts]
       operationId: listLater
       summary: Your saved messages and reminders
-      description: Reminders come first, by their time. The other items follow, the last saved first.
+      description: |
+        Reminders come first, by their time. The other items follow, the last saved first.
+        A reminder stays when its message reaches the retention time.
       security: *person
       responses:
         '200':
@@ -1701,7 +1703,7 @@ paths:
       operationId: finishLater
       summary: Mark a saved message as done, which takes it off your list
       description: |
-        It also succeeds if you had not saved the message. A message that is gone has left your list
+        It also succeeds if you had not saved the message. A removed message has left your list
         already, and gets 404 `no_message` or 410 `removed`.
       security: *person
       responses: *later
@@ -1759,7 +1761,7 @@ paths:
               properties:
                 room: {type: string}
                 text: {type: string}
-                due: {type: string, format: date-time, description: From one minute ago to a year ahead}
+                due: {type: string, format: date-time, description: 'From one minute ago to a year ahead, or further in your own conversation'}
                 thread: {type: integer, format: int64, description: The number of a message to reply to}
                 replaces: {type: integer, format: int64, description: 'The id of the one to replace, which stays the same. Send all fields again'}
                 repeat: *days

@@ -18,7 +18,8 @@ import { tr } from "../base/words.js";
 /** @import { Partner } from "./time_form.js" */
 /** @import { Doubts } from "./doubts.js" */
 
-/** @typedef {{room: string, thread?: number}} Place */
+/** @typedef {{room: string, thread?: number, isOwn?: boolean}} Place  `isOwn` marks the user's
+ *   conversation with themselves, which takes times over a year ahead */
 
 const DAY_NAMES = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 const AHEAD_MAX_MS = 366 * 86_400_000;
@@ -27,6 +28,8 @@ const TEXT_MAX = 60_000; // bytes of JSON; a frame has little more
 
 const { make } = Options;
 
+/** @param {Date} date */
+const isFar = date => +date > Date.now() + AHEAD_MAX_MS;
 const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 /** Returns the minutes since midnight, in the browser's zone. @param {Date} date */
 const minuteOf = date => 60 * date.getHours() + date.getMinutes();
@@ -40,13 +43,13 @@ export function request({ outbox, tell }, room, text, more) {
 }
 
 /** Returns why the text or the form's time cannot be scheduled, or "".
- * @param {string} text @param {TimeForm} form */
-function check(text, { due }) {
+ * @param {string} text @param {TimeForm} form @param {boolean} isOwn */
+function check(text, { due }, isOwn) {
   const max = Number(document.getElementById("room-head")?.dataset.max);
   if (!text) return tr("The message is empty.");
   if ([...text].length > max || new Blob([JSON.stringify(text)]).size > TEXT_MAX)
     return tr("This text is too long for one message.");
-  return +due > Date.now() + AHEAD_MAX_MS
+  return !isOwn && isFar(due)
     ? tr("A message can be scheduled up to a year ahead.")
     : "";
 }
@@ -54,9 +57,9 @@ function check(text, { due }) {
 /** Schedules a text for the form's time and days. Returns its error, or "".
  * @param {LaterWorld} world @param {TimeForm} form @param {Place} place @param {string} typed
  * @param {Partial<Message>} [more]  for an edit */
-export function schedule(world, form, { room, thread }, typed, more = {}) {
+export function schedule(world, form, { room, thread, isOwn = false }, typed, more = {}) {
   const text = typed.replace(/^[\r\n]+/, "").trimEnd();
-  const problem = check(text, form);
+  const problem = check(text, form, isOwn);
   if (problem) return problem;
   const fields = { due: form.due.toISOString() };
   const repeat = form.days.map(day => DAY_NAMES[day]);
@@ -163,7 +166,7 @@ function edit(world, row) {
       Object.assign(fields, { repeat: stored.map(day => DAY_NAMES[day]), time_zone: zone, minute });
     else if (keepsClock && zone === ownZone()) Object.assign(fields, { minute });
     const more = typed === text ? { fields, draft: undefined } : { fields };
-    return schedule(world, form, { room, thread }, typed, more);
+    return schedule(world, form, { room, thread, isOwn: isFar(start) }, typed, more);
   });
   // The next time of a repeat moves on by itself, which does not outdate an edit.
   const origin = [text, row.days, zone, days.length ? minute : row.due].join("\n");

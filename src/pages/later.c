@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "pages/message/excerpt.h"
 #include "pages/message/markup.h"
 #include "pages/message/result.h"
 #include "pages/paging.h"
@@ -28,6 +29,12 @@ static const struct state {
 static int state_of(const struct later_row *item)
 {
     return item->due_since != 0 ? DUE : item->due_ms != 0 ? WAITING : SAVED;
+}
+
+bool later_has_expired(const struct live *live, const struct event *message)
+{
+    const struct room_card *card = page_card(live, message->room);
+    return card != NULL && message->number <= card->state.gone_number;
 }
 
 /* ---- marks in a room ---- */
@@ -75,10 +82,30 @@ struct later_page {
 #define later_shared side_shared
 #include "later.heex.h"
 
+/* Returns false unless the message has expired. */
+static bool describe_expired(struct result *result, struct live *live, uint64_t number,
+                             struct arena *arena)
+{
+    struct message message;
+    if (!page_message(live, number, &message)) return false;
+    bool has_expired = later_has_expired(live, &message.event);
+    if (has_expired) {
+        struct wording wording = later_expired_wording(live->locale.language);
+        LOCAL_BUF(html, HTTP_LINE_MAX);
+        excerpt_add(&html, &wording, page_accounts(live->host), NULL);
+        *result = (struct result){.text.text = arena_move(arena, &html), .classes = ""};
+        result_describe(result, live, &message.event, arena);
+    }
+    message_drop(&message);
+    return has_expired;
+}
+
 static void add_row(struct later_page *view, struct live *live, const struct later_row *item)
 {
     struct saved_row *row = &view->rows[view->rows_count];
-    if (!result_make(&row->message, live, item->number, NULL, &view->v.mine.arena)) return;
+    if (!result_make(&row->message, live, item->number, NULL, &view->v.mine.arena) &&
+        !describe_expired(&row->message, live, item->number, &view->v.mine.arena))
+        return;
     LOCAL_BUF(due, HTTP_LINE_MAX);
     if (item->due_ms != 0)
         when_add_html(&due, WHEN_FULL, (int64_t)item->due_ms, live_wall_ms(live), live->locale);

@@ -17,6 +17,7 @@
 
 struct markers_view;
 struct my_summary;
+struct overview;
 struct projections;
 
 enum { READER_RECENT = 6 }; /* rooms and threads that a reader may open within a second */
@@ -113,6 +114,7 @@ struct page_host {
     /* Where the thread keeps its newest tables, which may be NULL, and its projections. */
     struct accounts *const *accounts;
     struct catalog *const *catalog;
+    const struct overview *const *overview;
     const struct projections *projections;
     void (*random)(void *owner, void *out, size_t len);
     const char *call_url; /* the setting ui.call_url; may be NULL */

@@ -13,6 +13,7 @@
 #include "pages/message/forwards.h"
 #include "pages/message/reactors.h"
 #include "pages/message/result.h"
+#include "pages/overview.h"
 #include "pages/people/directory.h"
 #include "pages/people/person.h"
 #include "pages/room/cached_rooms.h"
@@ -375,6 +376,20 @@ static void on_direct(struct live_event *event)
         page_act_on(event, &action_open_direct, slice_of(""), other);
 }
 
+static void answer_own_room(struct live_event *event, const struct room_card *card)
+{
+    const struct page_host *host = page_host(event->channel->host);
+    const struct overview *overview = host->overview == NULL ? NULL : *host->overview;
+    uint32_t retention_s = retention_in(card->state.retention_s,
+                                        overview == NULL ? 0 : overview->deletions.retention_s);
+    LOCAL_BUF(response, HTTP_LINE_MAX);
+    buf_add_char(&response, '{');
+    json_add_text(&response, "room", card->path);
+    if (retention_s != RETENTION_FOREVER) json_add_u64(&response, "retention_s", retention_s);
+    buf_add_char(&response, '}');
+    live_answer(event, buf_slice(&response));
+}
+
 /* Replies with the path of the user's conversation with themselves, or else creates it. */
 static void on_own_room(struct live_event *event)
 {
@@ -387,7 +402,7 @@ static void on_own_room(struct live_event *event)
     if (later_is_full(page_host(host)->projections, &user->id))
         refuse(event, chat_rejection_message(CHAT_LATER_FULL), NULL);
     else if (card != NULL)
-        answer_text(event, "room", card->path, NULL);
+        answer_own_room(event, card);
     else
         page_act_on(event, &action_open_direct, slice_of(""), user);
 }

@@ -1,6 +1,7 @@
 #include "projections/later.h"
 
 #include "base/not_zeroed.h"
+#include "base/words.h"
 #include "chat/messages/changes.h"
 #include "chat/rooms/membership.h"
 
@@ -67,7 +68,8 @@ static void set(struct projecting *p)
                              .number = event->about,
                              .owner = event->sender_id,
                              .saved = event->number,
-                             .is_erased = p->about->is_erased};
+                             .is_erased =
+                                 p->about->is_erased && event->about > p->room.gone_number};
     const struct later_row *old = tree_find(&p->tables[TABLE_LATER], &item);
     if (!slice_to_u64(event->body, &item.due_ms)) {
         if (old != NULL) drop(p, *old);
@@ -124,6 +126,12 @@ static void set_time_back(struct projecting *p)
 
 /* ---- losing items ---- */
 
+static bool outlives_message(const struct later_row *item, const struct event *event)
+{
+    return event->kind == EVENT_MESSAGES_EXPIRED && event->version >= FORMAT_KEPT_REMINDERS &&
+           item->due_ms != 0;
+}
+
 /* For the messages from `first` to `last`. An erased edit only announces a removal. */
 static void end_messages(struct projecting *p, uint64_t first, uint64_t last)
 {
@@ -131,8 +139,8 @@ static void end_messages(struct projecting *p, uint64_t first, uint64_t last)
     struct tree_range range = tree_range(&savers, &(struct saver_row){p->room.room, first, 0}, 1);
     for (const struct saver_row *row; (row = tree_next(&range)) != NULL && row->number <= last;) {
         struct later_row item = *find(p->tables, row->person, row->room, row->number);
-        item.is_erased = true;
-        if (p->event->kind == EVENT_MESSAGE_EDITED)
+        item.is_erased = p->event->kind == EVENT_MESSAGE_EDITED;
+        if (item.is_erased || outlives_message(&item, p->event))
             put(p, item);
         else
             drop(p, item);
@@ -179,6 +187,12 @@ const struct later_row *later_made_due(const struct projections *projections,
     if (event->kind != EVENT_LATER_DUE) return NULL;
     const struct later_row *item = named_by(projections->tables, event);
     return item != NULL && item->due_since == event->number && !item->is_erased ? item : NULL;
+}
+
+struct wording later_expired_wording(uint8_t language)
+{
+    return (struct wording){.text = slice_from(tr(language, "This message was deleted.")),
+                            .language = language};
 }
 
 bool later_is_full(const struct projections *projections, const struct sender_id *person)

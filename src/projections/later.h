@@ -14,9 +14,13 @@
  * An item goes with its message, with its owner's place in a private room, and with the erasure of
  * its owner's account. A full list ignores a later_set for another message.
  *
+ * From FORMAT_KEPT_REMINDERS on, a reminder stays when its message expires. Its number is then at
+ * most its room's gone_number, and readers show later_expired_wording.
+ *
  * People read their items through inbox_later in inbox.h, which checks access. Pure.
  */
 #pragma once
+#include "chat/messages/mentions.h"
 #include "projections/projections.h"
 
 enum { LATER_MAX = 1000 }; /* items of one person */
@@ -24,6 +28,8 @@ enum { LATER_MAX = 1000 }; /* items of one person */
 /* Returns the item that is due because of this event, or NULL. Takes any event. */
 const struct later_row *later_made_due(const struct projections *projections,
                                        const struct event *event);
+/* What a reminder shows in place of its expired message. */
+struct wording later_expired_wording(uint8_t language);
 bool later_is_full(const struct projections *projections, const struct sender_id *person);
 /* Did a full list ignore this later_set, which has made the event `number`? If the projections lack
  * that event, the answer is what they would do now. */

@@ -26,7 +26,8 @@ bool schedule_add_text(struct buf *out, struct event_reader *reader,
     struct event event;
     struct account_body body;
     if (event_reader_begin(reader, NULL) != 0) return false;
-    bool is_found = find_event(&event, reader, schedule) && account_body_read(&body, event.kind, event.body);
+    bool is_found =
+        find_event(&event, reader, schedule) && account_body_read(&body, event.kind, event.body);
     if (is_found) buf_add(out, body.text);
     event_reader_end(reader);
     return is_found;

@@ -170,9 +170,18 @@ bool oracle_is_in_group(const struct oracle *oracle, const struct oracle_person 
     return false;
 }
 
-static void delete_room(struct oracle *oracle, size_t room, uint64_t number)
+static void cut(struct oracle_room *room, const struct event *event)
 {
-    oracle->rooms[room].gone_number = number;
+    bool is_expiry = event->kind == EVENT_MESSAGES_EXPIRED;
+    room->gone_number = is_expiry ? event->about : event->number;
+    if (is_expiry && event->version >= FORMAT_KEPT_REMINDERS) return;
+    room->swept_number = room->gone_number;
+    room->swept_by = event->number;
+}
+
+static void delete_room(struct oracle *oracle, size_t room, const struct event *event)
+{
+    cut(&oracle->rooms[room], event);
     oracle->rooms[room].is_group = false;
     for (size_t i = 0; i < oracle->people_count; i++)
         oracle->people[i].in[room] = (struct oracle_member){.since = 0};
@@ -353,14 +362,17 @@ void oracle_take(struct oracle *oracle, const struct event *event)
     }
     struct oracle_message *about = find(oracle, event->about);
     if (about != NULL && event->kind == EVENT_MESSAGE_EDITED) take_text(oracle, about, event);
-    if (about != NULL && event->kind == EVENT_MESSAGE_REMOVED) about->is_removed = true;
+    if (about != NULL && event->kind == EVENT_MESSAGE_REMOVED) {
+        about->is_removed = true;
+        about->removed_by = event->number;
+    }
     switch ((int)event->kind) {
     case EVENT_MESSAGE_SENT: take_message(oracle, room, event); break;
     case EVENT_THREAD_FOLLOWED: take_choice(oracle, event); break;
-    case EVENT_MESSAGES_EXPIRED: oracle->rooms[room].gone_number = event->about; break;
+    case EVENT_MESSAGES_EXPIRED: cut(&oracle->rooms[room], event); break;
     case EVENT_ROOM_GROUP_SET: oracle->rooms[room].is_group = slice_is(event->body, "yes"); break;
     case EVENT_MANAGER_SET: take_manager(oracle, room, event); break;
-    case EVENT_ROOM_DELETED: delete_room(oracle, room, event->number); break;
+    case EVENT_ROOM_DELETED: delete_room(oracle, room, event); break;
     case EVENT_ROOM_CREATED:
     case EVENT_MEMBERS_ADDED:
     case EVENT_MEMBER_REMOVED:

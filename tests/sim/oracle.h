@@ -18,7 +18,9 @@ struct oracle_room {
     struct room_key marker;
     struct sender_id creator;
     bool is_private, is_direct, is_group;
-    uint64_t gone_number; /* messages up to this event are deleted */
+    uint64_t gone_number;  /* messages up to this event are deleted */
+    uint64_t swept_number; /* messages up to this event have also lost their reminders */
+    uint64_t swept_by;     /* number of the last event that took such reminders */
 };
 
 struct oracle_member {
@@ -50,6 +52,7 @@ struct oracle_meant { /* a person in the stored list of a text's mentions */
 
 struct oracle_message {
     uint64_t number, seq, thread, quoted;
+    uint64_t removed_by; /* number of the event that removed it, or 0 */
     int64_t at_ms;
     size_t room;
     struct sender_id sender;

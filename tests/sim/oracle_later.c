@@ -26,12 +26,24 @@ static void make_due(struct oracle_item *item, const struct oracle_step *step)
     item->is_held = holds;
 }
 
+/* Returns the number of the last event that has dropped the person's item, or 0. */
+static uint64_t lost_by(const struct oracle_room *room, const struct oracle_person *person,
+                        const struct oracle_message *message)
+{
+    uint64_t lost = room->is_private ? person->in[message->room].left : 0;
+    if (message->removed_by > lost) lost = message->removed_by;
+    if (message->number <= room->swept_number && room->swept_by > lost) lost = room->swept_by;
+    return lost;
+}
+
 struct oracle_item oracle_item_of(const struct oracle *oracle, const struct oracle_person *person,
                                   const struct oracle_message *message)
 {
     struct oracle_item item = {.is_saved = false};
-    uint64_t lost = oracle->rooms[message->room].is_private ? person->in[message->room].left : 0;
-    if (!person->has_account || !oracle_is_there(oracle, message)) return item;
+    const struct oracle_room *room = &oracle->rooms[message->room];
+    uint64_t lost = lost_by(room, person, message);
+    bool is_gone = message->number <= room->gone_number;
+    if (!person->has_account || (message->is_removed && !is_gone)) return item;
     for (size_t i = 0; i < oracle->steps_count; i++) {
         const struct oracle_step *step = &oracle->steps[i];
         bool is_early = step->at_ms < item.due_ms;
@@ -49,5 +61,5 @@ struct oracle_item oracle_item_of(const struct oracle *oracle, const struct orac
             item = (struct oracle_item){.is_saved = true, .due_ms = step->due_ms};
         }
     }
-    return item;
+    return is_gone && item.due_ms == 0 ? (struct oracle_item){.is_saved = false} : item;
 }

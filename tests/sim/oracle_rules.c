@@ -180,9 +180,9 @@ static bool is_unread(const struct question *q, bool is_after_mention)
 static struct oracle_verdict judge(const struct question *q, bool *has_mention)
 {
     struct oracle_verdict verdict = {.is_unread = false};
-    if (!oracle_is_there(q->oracle, q->message)) return verdict;
     if (!oracle_may_read(q->oracle, q->person, q->message->room)) return verdict;
     verdict.later = oracle_item_of(q->oracle, q->person, q->message);
+    if (!oracle_is_there(q->oracle, q->message)) return verdict;
     /* A visitor gets mentions and replies once their browser has a name. */
     bool is_for_lists = !is_own(q, q->message) && (q->person->has_account || q->all != 0);
     enum oracle_state mention = is_for_lists ? judge_mention(q) : ORACLE_NOTHING;

@@ -8,16 +8,21 @@
 
 #include "projections/later.h"
 
+static uint32_t format = DATA_FORMAT_NEWEST;
+static bool is_message_erased;
+
 static void apply(struct projections *projections, enum event_kind kind, uint64_t about,
                   const char *body)
 {
     struct event event = {.kind = kind,
+                          .version = format,
                           .number = projections->number + 1,
                           .room = slice_of("tea"),
                           .about = about,
                           .body = slice_from(body),
                           .is_erased = body == NULL};
-    struct fact fact = {.event = &event, .about = {.number = about, .seq = about}};
+    struct fact fact = {.event = &event,
+                        .about = {.number = about, .seq = about, .is_erased = is_message_erased}};
     projections_apply(projections, &fact, NULL);
 }
 
@@ -47,8 +52,38 @@ static void an_erased_edit_leaves_the_same_list(void **state)
     assert_memory_equal(&live, &replayed, sizeof live);
 }
 
+/* Two messages are saved, one of them with a reminder. Both expire. */
+static size_t shown_after_expiry(uint32_t in_format, bool is_replayed)
+{
+    struct projections projections;
+    size_t count = 0;
+    format = in_format;
+    is_message_erased = is_replayed;
+    projections_init(&projections);
+    apply(&projections, EVENT_LATER_SET, 1, "5000");
+    apply(&projections, EVENT_LATER_SET, 2, "0");
+    apply(&projections, EVENT_MESSAGES_EXPIRED, 2, "2 1");
+    struct tree_range items =
+        tree_range(&projections.tables[TABLE_LATER], &(struct later_row){0}, 0);
+    for (const struct later_row *item; (item = tree_next(&items)) != NULL;)
+        count += !item->is_erased;
+    projections_close(&projections);
+    return count;
+}
+
+static void a_reminder_outlives_its_message_from_format_8_on(void **state)
+{
+    (void)state;
+    for (int is_replayed = 0; is_replayed < 2; is_replayed++) {
+        assert_int_equal(shown_after_expiry(FORMAT_KEPT_REMINDERS - 1, is_replayed), 0);
+        assert_int_equal(shown_after_expiry(FORMAT_KEPT_REMINDERS, is_replayed), 1);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(an_erased_edit_leaves_the_same_list)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(an_erased_edit_leaves_the_same_list),
+        cmocka_unit_test(a_reminder_outlives_its_message_from_format_8_on)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

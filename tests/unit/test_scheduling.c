@@ -106,8 +106,8 @@ static const char *use_on_last(struct fixture *fixture, const struct action *act
 
 static bool begin_job(const struct fixture *fixture, struct send_job *job)
 {
-    struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones,
-                                 held_number, team_format};
+    struct send_job_view view = {directory_now(fixture), fixture->chat.catalog, zones, held_number,
+                                 team_format};
     return send_job_begin(job, &view, account_of_person(&fixture->chat, OLA));
 }
 

@@ -21,6 +21,13 @@ static bool has_ended(const struct chat *chat, const struct chat_ended *table, u
     return ended != NULL && ended->number >= chat->window.first;
 }
 
+/* A reminder outlives an expired message, so it can still be snoozed, finished and brought back. */
+static bool changes_kept_reminder(const struct chat *chat, const struct command *command)
+{
+    return command->kind == EVENT_LATER_SET && command->format >= FORMAT_KEPT_REMINDERS &&
+           !slice_is(command->text, "0") && command->about > state_of(chat, command).deleted_number;
+}
+
 bool message_is_removed(const struct chat *chat, const struct command *command)
 {
     if (is_thread_reply(command) && command->thread <= state_of(chat, command).gone_number)
@@ -28,7 +35,7 @@ bool message_is_removed(const struct chat *chat, const struct command *command)
     if (command->about == 0 || command->kind == EVENT_MESSAGES_EXPIRED) return false;
     const struct chat_room *room = chat_find_room(chat, command->room);
     if (room != NULL && command->about_seq != 0 && command->about_seq <= room->gone_seq)
-        return true;
+        return !changes_kept_reminder(chat, command);
     if (command->kind == EVENT_THREAD_FOLLOWED) return false; /* its replies stay */
     return has_ended(chat, chat->removed, command->about);
 }

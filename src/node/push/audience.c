@@ -10,6 +10,7 @@
 #include "chat/accounts/push_language.h"
 #include "chat/messages/changes.h"
 #include "node/push/payload.h"
+#include "projections/later.h"
 #include "projections/summary.h"
 #include "store/read_all.h"
 
@@ -260,19 +261,28 @@ static bool is_wanted(const struct recipient *recipient, const struct push *push
            event->seq >= marker_seq(position_of(reader, &room));
 }
 
-/* Within a transaction. Returns false if the message is gone, or the recipient may not read it. */
-static bool read_message(const struct recipient *recipient, uint64_t number, struct event *event,
-                         struct changes *changes)
+/* Within a transaction. Returns false if the message is gone, or the recipient may not read it. A
+ * reminder outlives an expired message, and then has another text. */
+static bool read_message(const struct recipient *recipient, const struct push *push,
+                         uint64_t number, struct event *event, struct wording *wording)
 {
     const struct audience *audience = recipient->audience;
     struct principal principal = principal_of(recipient->account);
     struct room_access *room = room_access_new(audience->view->accounts, audience->view->catalog,
                                                &principal, recipient->card->key);
-    bool is_there =
-        room != NULL && event_reader_one(audience->reader, room, number, event, NULL) == 0 &&
-        changes_read(changes, event->changes) && !changes->is_removed && !event->is_erased;
+    bool is_read =
+        room != NULL && event_reader_one(audience->reader, room, number, event, NULL) == 0;
     room_access_unref(room);
-    return is_there;
+    if (is_read && push->is_reminder && number <= recipient->card->state.gone_number) {
+        *wording = later_expired_wording(push_language(recipient->account, audience->ui_language));
+        return true;
+    }
+    struct changes changes;
+    if (!is_read || !changes_read(&changes, event->changes) || changes.is_removed ||
+        event->is_erased)
+        return false;
+    *wording = changes_wording(&changes, event);
+    return true;
 }
 
 /* Within a transaction. */
@@ -285,13 +295,14 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
     bool is_merged = push->topic != 0 && state->topic == push->topic;
     struct sender_id payer = payer_of(push);
     struct event event, due;
-    struct changes changes;
+    struct wording wording;
     if (is_merged && state->newest > push->number &&
-        read_message(recipient, state->newest, &event, &changes))
+        read_message(recipient, push, state->newest, &event, &wording))
         return PUSH_NEVER;
     if (push->is_reminder && event_reader_get(audience->reader, push->number, &due, NULL) != 0)
         return PUSH_NEVER;
-    if (!read_message(recipient, push->is_reminder ? due.about : push->number, &event, &changes))
+    if (!read_message(recipient, push, push->is_reminder ? due.about : push->number, &event,
+                      &wording))
         return PUSH_NEVER;
     struct inbox_reader reader = reader_of(audience, recipient->account);
     if (!is_wanted(recipient, push, push->is_reminder ? &due : &event, &reader)) return PUSH_NEVER;
@@ -308,7 +319,7 @@ static enum push_plan compose_message(const struct recipient *recipient, const s
     payload_add(
         &message->payload,
         &(struct payload){.message = &event,
-                          .wording = changes_wording(&changes, &event),
+                          .wording = wording,
                           .reminder = push->is_reminder ? &due : NULL,
                           .card = recipient->card,
                           .accounts = view->accounts,

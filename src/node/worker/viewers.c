@@ -581,6 +581,7 @@ struct viewers *viewers_new(struct web_thread *thread)
                                        .node = thread->config->node.name,
                                        .accounts = &thread->accounts,
                                        .catalog = &thread->catalog,
+                                       .overview = &thread->overview,
                                        .projections = &thread->projections,
                                        .owner = thread,
                                        .random = host_random,

@@ -5,6 +5,7 @@
 #include "chat/files/file_names.h"
 #include "chat/messages/changes.h"
 #include "chat/messages/read_marker.h"
+#include "pages/later.h"
 #include "pages/message/forwards.h"
 #include "pages/message/markup.h"
 #include "pages/phrase.h"
@@ -121,7 +122,10 @@ static void tell_reminder(const struct live *live, uint64_t number, uint64_t rem
     struct message saved;
     struct changes changes;
     if (!page_message(live, number, &saved)) return;
-    if (changes_read(&changes, saved.event.changes) && !changes.is_removed)
+    if (later_has_expired(live, &saved.event))
+        tell_event(live, &saved.event, later_expired_wording(live->locale.language), reminder,
+                   due_at_ms);
+    else if (changes_read(&changes, saved.event.changes) && !changes.is_removed)
         tell_event(live, &saved.event, changes_wording(&changes, &saved.event), reminder,
                    due_at_ms);
     message_drop(&saved);

@@ -371,17 +371,30 @@ test('gaps double, and a push subscriber waits a day', { skip: NodeClock.skip },
   assert.deepEqual(quotes(await mia.next()), ['pushed']);
 });
 
-test('a reminder is mailed after a pause of over a week', { skip: NodeClock.skip }, async t => {
-  const clock = new NodeClock();
-  await start({ env: clock.env });
-  t.after(stop);
-  const ada = await reader('ada', 'member');
-  const { number } = await ada.ask(`POST ${ada.messages}`, { text: 'order tea' });
-  await ada.ask('PUT /api/me/pause', { expires_in: 8 * 24 * 3600 });
-  await ada.ask(`PUT /api/me/later/${number}`, { due: new Date().toISOString() });
-  await until('it is due', async () => (await ada.ask('GET /api/me/later')).items[0].is_due);
-  await node.stop();
-  clock.pass(9 * 24 * 60);
-  await node.start().ready();
-  assert.deepEqual(quotes(await ada.next()), ['order tea']);
-});
+test(
+  'a reminder is mailed without its message, and after a pause',
+  { skip: NodeClock.skip },
+  async t => {
+    const clock = new NodeClock();
+    await start({ env: clock.env });
+    t.after(stop);
+    const bo = await reader('bo', 'member');
+    const lease = await bo.ask(`POST ${bo.messages}`, { text: 'renew the lease' });
+    await bo.ask(`PUT /api/me/later/${lease.number}`, { due: new Date(Date.now() + 600_000) });
+    const brief = { keep: '1s', confirm: true };
+    await operate(team.cluster, `POST /api/rooms/${bo.room}/retention`, brief);
+    await until('it has expired', async () => !(await bo.ask(`GET ${bo.messages}`)).messages[0]);
+    clock.pass(10);
+    assert.deepEqual(quotes(await bo.next()), ['This message was deleted.']);
+
+    const ada = await reader('ada', 'member');
+    const { number } = await ada.ask(`POST ${ada.messages}`, { text: 'order tea' });
+    await ada.ask('PUT /api/me/pause', { expires_in: 8 * 24 * 3600 });
+    await ada.ask(`PUT /api/me/later/${number}`, { due: new Date(Date.now() + 600_000) });
+    await until('it is due', async () => (await ada.ask('GET /api/me/later')).items[0].is_due);
+    await node.stop();
+    clock.pass(9 * 24 * 60);
+    await node.start().ready();
+    assert.deepEqual(quotes(await ada.next()), ['order tea']);
+  },
+);

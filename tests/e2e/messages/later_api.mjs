@@ -232,6 +232,33 @@ test('an old message notifies pages and devices, but only after quiet times', li
   );
 });
 
+test('a reminder comes although its message has expired', limit, async t => {
+  const rita = await addPerson(cluster, 'rita'),
+    room = await addRoom('brief');
+  const [lease, bookmark] = [await say(room, 'renew the lease'), await say(room)];
+  const [device, notices] = [await subscribe(node, rita, service), await watch(t, 'rita')];
+  await save(rita, lease, inMinutes(30));
+  await save(rita, bookmark);
+  await operate(cluster, `POST /api/rooms/${room}/retention`, { keep: '1s', confirm: true });
+  await until('the bookmark has gone', async () => (await items(rita)).length < 2);
+  assert.deepEqual(await states(rita), [false]);
+  assertError(await ask(node, `PUT /api/me/later/${bookmark}`, rita), 410, 'removed');
+  clock.pass(30);
+  await until('both have it', () => device.pushes.length > 0 && notices().length > 0);
+  assert.deepEqual(
+    [device.pushes[0].payload.notification.body, notices()[0].text, (await unread(rita)).reminders],
+    ['This message was deleted.', 'This message was deleted.', 1],
+  );
+  const { html } = await (await new Guest(node).signIn('rita')).open('/-/later');
+  assert.match(html, /This message was deleted\..*Reminder due/s);
+  assert.doesNotMatch(html, /renew the lease/);
+
+  await save(rita, lease, inMinutes(30));
+  assert.deepEqual(await states(rita), [false], 'it is snoozed');
+  await must(node, `DELETE /api/me/later/${lease}`, rita);
+  assert.deepEqual(await items(rita), []);
+});
+
 test('a removed message, a lost room and an erased account leave no trace', limit, async () => {
   const [nina, spammer, leaver] = [
     await addPerson(cluster, 'nina'),
@@ -239,12 +266,11 @@ test('a removed message, a lost room and an erased account leave no trace', limi
     await addPerson(cluster, 'leaver'),
   ];
   const lost = await addRoom('Lost', { private: true, members: ['nina'] });
-  for (const name of ['brief', 'doomed']) await addRoom(name);
+  await addRoom('doomed');
   const sayAll = async () => [
     await say(),
     await say('lobby', 'spam', spammer),
     await say(lost),
-    await say('brief'),
     await say('doomed'),
   ];
   const due = await sayAll(),
@@ -253,21 +279,22 @@ test('a removed message, a lost room and an erased account leave no trace', limi
   for (const number of waiting) await save(nina, number, inMinutes(30));
   await save(leaver, ofLeaver, inMinutes(30));
   await Promise.all(due.map(number => remind(nina, number)));
-  assert.equal((await unread(nina)).reminders, 5);
+  assert.equal((await unread(nina)).reminders, 4);
 
   for (const number of [due[0], waiting[0]])
     await must(node, `DELETE /api/rooms/lobby/messages/${number}`, boss);
   await operate(cluster, 'POST /api/senders/spammer/purge', { confirm: true });
   for (const method of ['DELETE', 'PUT'])
     await must(node, `${method} /api/rooms/${lost}/members/nina`, boss);
-  await operate(cluster, 'POST /api/rooms/brief/retention', { keep: '1s', confirm: true });
   await operate(cluster, 'POST /api/rooms/doomed/delete', { confirm: true });
   await outputOf(cluster.cli(['accounts', 'deactivate', 'leaver']));
   await operate(cluster, 'DELETE /api/accounts/leaver');
   await until('the list is empty', async () => (await items(nina)).length === 0);
   assert.equal((await unread(nina)).reminders, 0);
-  for (const number of [due[0], due[3]])
-    assertError(await ask(node, `PUT /api/me/later/${number}`, nina), 410, 'removed');
+  assertError(await ask(node, `PUT /api/me/later/${due[0]}`, nina), 410, 'removed');
+  await addRoom('doomed');
+  const again = await ask(node, `PUT /api/me/later/${due[3]}`, nina, { due: inMinutes(30) });
+  assertError(again, 410, 'removed');
   clock.pass(30);
   await remind(nina, await say());
   assert.deepEqual(await dueEvents([...waiting, ofLeaver]), []);

@@ -207,6 +207,20 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
     await row(phone, /Kari.*water the plants/s).waitFor();
   });
 
+  test('a note that would expire first is scheduled, also years ahead', limit, async t => {
+    const keep = time => operate(cluster, 'POST /api/retention', { keep: time, confirm: true });
+    await keep('90d');
+    t.after(() => keep('forever'));
+    await desk.page.getByText('90 days').first().waitFor();
+    await desk.type('/remind me on January 15, 2087 to renew the lease\n');
+    await button(desk, /As you typed/).press('Enter');
+    assert.equal((await stored('renew the lease')).due, '2087-01-15T08:00:00.000Z');
+    await pressIn(phone, 'lease', 'Edit');
+    await phone.page.getByRole('dialog').getByRole('textbox', { name: 'Message' }).fill('move');
+    await button(phone, 'Save').tap();
+    await stored('move');
+  });
+
   test('a poll is scheduled and edited in its form, and then takes votes', limit, async () => {
     const text = '🗳️ Lunch?\n1️⃣ Soup\n2️⃣ Salad';
     const form = desk.page.getByRole('dialog', { name: 'New poll' });
