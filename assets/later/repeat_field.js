@@ -12,7 +12,12 @@ const nameOf = (day, weekday) => new Date(2023, 0, 1 + day).toLocaleDateString(l
 export class RepeatField {
   constructor() {
     this.boxes = WEEK.map(day =>
-      make("input", { type: "checkbox", name: `day${day}`, value: `${day}`, title: nameOf(day, "long") }),
+      make("input", {
+        type: "checkbox",
+        name: `day${day}`,
+        value: `${day}`,
+        title: nameOf(day, "long"),
+      }),
     );
     const labels = this.boxes.map(box => make("label", {}, box, nameOf(+box.value, "short")));
     // Translators: the label of a field with the days of the week.

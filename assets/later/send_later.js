@@ -9,7 +9,7 @@ import { crowdHere, isMeant, strayCommand, unseenCrowd } from "./doubts.js";
 import { KeptFields } from "./kept_fields.js";
 import { Options } from "../dialogs/options.js";
 import { labelled } from "./own_form.js";
-import { PollFields, readPoll } from "../polls/poll_fields.js";
+import { PollFields, readPoll } from "./poll_fields.js";
 import { TimeForm } from "./time_form.js";
 import { tr } from "../base/words.js";
 /** @import { Box } from "../box/box.js" */
@@ -49,9 +49,7 @@ function check(text, { due }, isOwn) {
   if (!text) return tr("The message is empty.");
   if ([...text].length > max || new Blob([JSON.stringify(text)]).size > TEXT_MAX)
     return tr("This text is too long for one message.");
-  return !isOwn && isFar(due)
-    ? tr("A message can be scheduled up to a year ahead.")
-    : "";
+  return !isOwn && isFar(due) ? tr("A message can be scheduled up to a year ahead.") : "";
 }
 
 /** Schedules a text for the form's time and days. Returns its error, or "".

@@ -1,7 +1,7 @@
 // The form of /poll.
 import { Options } from "../dialogs/options.js";
 import { OwnForm } from "../later/own_form.js";
-import { linesOf, PollFields } from "./poll_fields.js";
+import { linesOf, PollFields } from "../later/poll_fields.js";
 import { tr } from "../base/words.js";
 /** @import { TypedCommand } from "../box/commands.js" */
 

@@ -1,7 +1,7 @@
 // The fields of a poll. They read and write a text of the shape that src/chat/messages/poll.h
 // describes.
 import { Options } from "../dialogs/options.js";
-import { labelled } from "../later/own_form.js";
+import { labelled } from "./own_form.js";
 import { tr } from "../base/words.js";
 
 /** @typedef {{question: string, options: string[], isMultiple?: boolean}} Poll */
@@ -42,7 +42,12 @@ export class PollFields {
       autocomplete: "off",
     });
     const rows = options.length ? Math.min(options.length + 1, ROWS) : ROWS;
-    this.options = make("textarea", { name: "options", rows, value: options.join("\n"), dir: "auto" });
+    this.options = make("textarea", {
+      name: "options",
+      rows,
+      value: options.join("\n"),
+      dir: "auto",
+    });
     this.several = make("input", { type: "checkbox", name: "several", checked: isMultiple });
     this.elements = [
       labelled(tr("Question"), this.question),
