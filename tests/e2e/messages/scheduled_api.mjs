@@ -33,7 +33,7 @@ let cluster, node, service, boss;
 before(async () => {
   service = await PushService.start();
   const env = { ...clock.env, TEA_TEST_WIPE_AFTER_MS: '1000' };
-  cluster = await startTeam({ options: pushArgs(service), env });
+  cluster = await startTeam({ options: [...pushArgs(service), '--push-delay', '0s'], env });
   [node] = cluster.nodes;
   boss = await addPerson(cluster, 'boss', { role: 'admin' });
 });
