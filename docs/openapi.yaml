@@ -2204,6 +2204,7 @@ paths:
                   messages: {type: integer, format: int64, minimum: 0, description: 'How many go at once. For a time or a room, including removed ones'}
                   summary: {type: string, description: For people}
                   done: {type: boolean, description: False if nothing was changed because `confirm` was not true}
+                  may_bin: {type: boolean, description: Only before a room's deletion is confirmed. True if it can go into the bin instead}
         default: {$ref: '#/components/responses/Error'}
   /api/rooms/{room}/retention:
     parameters: [*room]
