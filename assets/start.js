@@ -2,6 +2,7 @@
 //
 // The modules below add listeners and hooks, which run in this order. So each of them imports only
 // earlier ones. All other modules do nothing when they are loaded.
+import "./forms/setup_double_click.js";
 import { keepOpen } from "./old_browsers/old_browsers.js";
 import "./messages/copy.js";
 import "./base/times.js";

@@ -66,17 +66,14 @@ export function start(live, isLeaving, afterPatch) {
   }
 
   /** @param {MouseEvent} event */
-  function onClick(event) {
-    const { target } = event;
+  function onClick({ target }) {
     const page = findPage();
     if (!page || !(target instanceof Element)) return;
     const opened = target.closest(".catch-up a")?.getAttribute("href");
     if (opened) history.replaceState({ ...history.state, opened }, "");
     const button = target.closest(".main [phx-click]");
     if (!button) return;
-    // The second click of a double click would hit the button for the next messages.
-    if (event.detail > 1) event.stopImmediatePropagation();
-    else pressed = { button, room: button.closest(".results > *"), address: page.dataset.address };
+    pressed = { button, room: button.closest(".results > *"), address: page.dataset.address };
   }
 
   document.addEventListener("click", onClick, true);

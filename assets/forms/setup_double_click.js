@@ -1,0 +1,34 @@
+// Makes a double click count as one click. Its second click would repeat or undo the first, or hit
+// what the first has revealed, such as the button of a question.
+//
+// The browser counts the clicks, so the system's speed for double clicks applies. A click by a key
+// has the count 0. These listeners must come before all others.
+
+const CONTROLS = "button, a, summary, label, [type=checkbox], [type=radio], [role=option]";
+const NEAR_PX = 16; // a phone also counts a quick tap on a neighbouring button
+
+/** @type {MouseEvent | undefined} the last click that counted; it may have been on the last page */
+let first;
+
+/** @param {MouseEvent} event */
+const isRepeat = ({ detail, screenX, screenY }) =>
+  detail > 1 && (!first || Math.hypot(screenX - first.screenX, screenY - first.screenY) < NEAR_PX);
+
+/** @param {MouseEvent} event */
+function onClick(event) {
+  if (isRepeat(event)) {
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  } else if (event.detail) first = event;
+}
+
+/** The second press selects a word in a text. After a control, it must not move the focus.
+ * @param {MouseEvent} event */
+function onPress(event) {
+  const target = first?.target;
+  if (isRepeat(event) && target instanceof Element && target.closest(CONTROLS))
+    event.preventDefault();
+}
+
+addEventListener("click", onClick, true);
+addEventListener("mousedown", onPress, true);
