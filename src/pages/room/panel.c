@@ -200,6 +200,8 @@ static void show_thread(struct panel *panel, struct live *live, uint64_t wanted)
     const struct room_shared *shared = live->topic->shared;
     struct found found = {.count = 0};
     struct changes changes;
+    /* After panel_wrote, the page drops the reply from its address. The reader stays at the end. */
+    if (wanted == panel->thread && panel->focus == 0) panel->wanted = wanted;
     bool is_new = panel->thread != live->reader->thread || panel->wanted != wanted;
     find(&found, shared, live->reader->thread);
     if (found.count == 0 || !changes_read(&changes, found.messages[0].event.changes)) {

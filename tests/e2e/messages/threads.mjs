@@ -359,6 +359,25 @@ describe('with accounts', () => {
     await becomes(() => badge(kari, '.to-threads'), 0);
   });
 
+  test('an answer stays in sight, although earlier replies are unread', limit, async () => {
+    const first = await post('kari', 'ops', 'Any more ideas?');
+    await kari.open(`${node.url}/other`);
+    const long = `idea${'\nmore'.repeat(9)}`;
+    const replies = await many(9, () => post('ola', 'ops', long, { thread: first }));
+    await becomes(() => badge(kari, '.to-threads'), 9);
+    await patch(kari, `/ops/thread/${replies.at(-1)}`);
+    await until('the last one is in sight', () => isInSight(kari, `#t-${replies.at(-1)}`));
+    await kari.page.locator('#reply').pressSequentially('Thanks\n');
+    await becomes(() => kari.path(), `/ops/thread/${first}`);
+    await becomes(async () => (await beside(kari)).at(-1), 'Thanks');
+    await kari.drawn();
+    assert.ok(await isInSight(kari, '#replies > li:last-child'));
+    await patch(kari, '/-/threads');
+    await kari.page.getByRole('link', { name: /\d new/ }).waitFor();
+    await kari.page.getByRole('button', { name: 'Mark all as read' }).click();
+    await becomes(() => badge(kari, '.to-threads'), 0);
+  });
+
   test('a mention that an edit adds to a reply is read in its thread', limit, async () => {
     const first = await post('ola', 'ops', 'Plans'), reply = await post('ola', 'ops', 'Monday', { thread: first });
     await kari.open(`${node.url}/ops/thread/${first}`);
