@@ -2,7 +2,7 @@
 import { addStyle } from "../base/add_style.js";
 import { Ask } from "../dialogs/ask.js";
 import { changeOf, replace } from "./draft.js";
-import { finish, link, list, quote, toggle } from "./styling.js";
+import { finish, link, list, quote, toggle, widen } from "./styling.js";
 import { Format } from "./format.js";
 import style from "style-format";
 import { tr, trc } from "../base/words.js";
@@ -43,14 +43,28 @@ function show(area, draft) {
   area.setSelectionRange(draft.start, draft.end);
 }
 
+/** @param {Event} event */
+const isUndo = event => event instanceof InputEvent && event.inputType.startsWith("history");
+
 /** Moves the known marks with an edit. @param {HTMLTextAreaElement} area @param {Event} event */
 function follow({ value, selectionEnd }, event) {
   const before = (event.target && previous.get(event.target)) ?? "";
-  const isUndo = event instanceof InputEvent && event.inputType.startsWith("history");
-  if (isShowing || !known.has(before) || (isUndo && known.has(value))) return;
+  if (isShowing || !known.has(before) || (isUndo(event) && known.has(value))) return;
   const draft = replace(draftOf(before), ...changeOf(before, value, selectionEnd));
   known.delete(before);
   remember(draft);
+}
+
+/** Moves the marks that typing has put inside a word. That would end a composition, and repeat what
+ * Undo has taken back. @param {HTMLTextAreaElement} area @param {Event} event */
+function widenSoon(area, event) {
+  const mustWait = event instanceof InputEvent && (event.isComposing || isUndo(event));
+  if (isShowing || mustWait) return;
+  // A paste edits the box by execCommand, which cannot be nested.
+  queueMicrotask(() => {
+    const draft = widen(draftIn(area));
+    if (draft.text !== area.value && area === document.activeElement) show(area, draft);
+  });
 }
 
 /** @param {HTMLTextAreaElement} area */
@@ -64,11 +78,12 @@ function complete(area) {
 
 // A box gets another room's draft without an event, so `previous` is also set before each edit.
 // It dispatches "sending" itself.
-for (const type of ["keydown", "beforeinput", "input", "sending"]) {
+for (const type of ["keydown", "beforeinput", "input", "compositionend", "sending"]) {
   const onEvent = (/** @type {Event} */ event) => {
     const { target: area } = event;
     if (!(area instanceof HTMLTextAreaElement && area.matches(BOXES))) return;
     if (type === "input") follow(area, event);
+    if (type === "input" || type === "compositionend") widenSoon(area, event);
     if (type === "sending") complete(area);
     previous.set(area, area.value);
   };
@@ -93,7 +108,7 @@ export function press(area, presses) {
     const isTyped = next.text === text.slice(0, start) + typed + text.slice(end);
     draft = isTyped ? replace(draft, [draft.start, draft.end], typed) : next;
   }
-  show(area, draft);
+  show(area, widen(draft));
 }
 
 /** @type {[string, string, (draft: Draft) => Draft][]} */

@@ -152,6 +152,28 @@ export function toggle(draft, style) {
   return written(cells, selected);
 }
 
+/** Marks count only at the edges of words. If typing has put one inside a word, this moves it to
+ * where `finish` will, so that the box shows what is sent. @param {Draft} draft @returns {Draft} */
+export function widen(draft) {
+  if (!draft.pairs.length || draft.start < draft.end) return draft;
+  const all = withTypedBeside(draft);
+  const [cells, sent] = [cellsOf(all), cellsOf(all)];
+  const { pairs, places } = new Writer([...sent], false);
+  let hasGained = false;
+  for (const [i, cell] of cells.entries()) {
+    const at = places.get(sent[i]) ?? NaN;
+    for (const style of stylesOf(pairs, at, at + 1)) {
+      hasGained ||= !cell.styles.has(style);
+      cell.styles.add(style);
+    }
+  }
+  if (!hasGained) return draft;
+  const cursor = addCursor(cells, all);
+  const [before, after] = [-1, 1].map(step => cells[cells.indexOf(cursor) + step]);
+  for (const style of before?.styles ?? []) if (after?.styles.has(style)) cursor.styles.add(style);
+  return written(cells, [cursor], true);
+}
+
 // ---- links ----
 
 /** Makes the selection a label or a URL, and selects the part that is missing. In a link, it

@@ -37,7 +37,8 @@ export class PureBox {
     const { text, start, end } = this.draft;
     const cursor = start + typed.length;
     const change = styling.changeOf(text, text.slice(0, start) + typed + text.slice(end), cursor);
-    this.draft = { ...styling.replace(this.draft, ...change), start: cursor, end: cursor };
+    const draft = { ...styling.replace(this.draft, ...change), start: cursor, end: cursor };
+    this.draft = styling.widen(draft);
   }
 
   paste(text) {

@@ -183,6 +183,34 @@ describe('formatting buttons and keys', () => {
     }
   });
 
+  test('show in the box which letters of a word get a style', () => {
+    const upToEnd = text => text.replace(/[*_~`]+$/, ''); // the cursor may have marks of its own
+    for (let seed = 0; seed < 300; seed++) {
+      const box = new PureBox();
+      const random = new RandomWriter(seed, box);
+      for (let i = 0; i < 8; i++) {
+        if (!random.below(3)) box.press(random.pick(['bold', 'italic', 'struck', 'code']));
+        box.type(random.pick(['a', 'bc', 'é']));
+        assert.equal(upToEnd(box.text()), upToEnd(box.finish()), `seed ${seed}`);
+      }
+    }
+  });
+
+  test('move their marks around a word while it is typed', limit, async () => {
+    const tab = await browser.visit(node.url, '/word', { name: 'Kari' });
+    const { keyboard } = tab.page;
+    await tab.type('un');
+    await tab.page.waitForFunction(() => window.liveteaRare?.format);
+    for (const text of ['believ', 'able tea']) {
+      await keyboard.press('Control+b');
+      await keyboard.type(text);
+    }
+    assert.equal(await tab.text, '**unbelievable** tea');
+    await keyboard.press('Enter');
+    await tab.sees('unbelievable tea');
+    assert.deepEqual(await bodiesOf('word'), ['<strong>unbelievable</strong> tea']);
+  });
+
   test('show readers the styles of random writers, and no stray mark', limit, async () => {
     const [rooms, perRoom] = [process.env.LIVETEA_LONG ? 200 : 10, 25];
     for (let room = 0; room < rooms; room++) {
