@@ -4,7 +4,8 @@
 /**
  * @typedef {object} Findings
  * @property {Blank[]} blanks  in the order of the file
- * @property {boolean} hasDataTrack  a track may hold positions, as those of action cameras do
+ * @property {boolean} hasDataTrack  a track or an attachment may hold positions, as those of action
+ *   cameras do
  *
  * @typedef {object} Blank
  * @property {number} from
@@ -49,7 +50,10 @@ class Reader {
 const TOP_BOXES = /ftyp|styp|moov|mdat|moof|mfra|sidx|ssix/;
 const METADATA_BOXES = /udta|meta|uuid|free|skip/;
 const PARENT_BOXES = /moov|trak|mdia|minf|stbl|moof|traf/;
-const PLAIN_TRACKS = /vide|soun|auxv|tmcd/;
+const PLAIN_TRACKS = /soun|tmcd/;
+const PICTURE_TRACKS = /vide|auxv/;
+// In other formats, such as JPEG and PNG, each frame can be a photo with its position.
+const VIDEO_FORMATS = /^(avc|hvc|hev|vvc|dv[ah]|vp0|av01|ap[c4]|s263)/;
 
 /** Lists the boxes in a range. Throws if one of them does not fit.
  * @param {Reader} reader @param {number} start @param {number} end */
@@ -67,9 +71,11 @@ async function* boxes(reader, start, end) {
 
 /** Every iPhone adds tracks for its orientation and for faces. They list the keys that they use.
  * @param {string} handler  the kind of track @param {string} formats  its box "stsd" */
-const isPlainTrack = (handler, formats) =>
-  PLAIN_TRACKS.test(handler) ||
-  (formats.slice(12, 16) === "mebx" && !/location|gps/i.test(formats));
+function isPlainTrack(handler, formats) {
+  const format = formats.slice(12, 16);
+  if (PICTURE_TRACKS.test(handler)) return VIDEO_FORMATS.test(format);
+  return PLAIN_TRACKS.test(handler) || (format === "mebx" && !/location|gps/i.test(formats));
+}
 
 /** @param {Reader} reader @returns {Promise<Findings>} */
 async function searchBoxes(reader) {
@@ -104,6 +110,9 @@ async function searchBoxes(reader) {
 const TAGS = 0x1254c367;
 const CLUSTER = 0x1f43b675;
 const TRACK_TYPE = 0x83; // 1 is video, and 2 is sound
+const CODEC_ID = 0x86;
+const PLAIN_CODECS = /^(A_|V_(VP|AV1|MPEG|THEORA|PRORES))/; // see VIDEO_FORMATS
+const ATTACHMENTS = 0x1941a469;
 const VOID = 0xec;
 const PARENT_ELEMENTS = [0x18538067, 0x1654ae6b, 0xae]; // Segment, Tracks, TrackEntry
 
@@ -141,6 +150,8 @@ async function searchElements(reader) {
     const to = at + number(size);
     if (to > reader.file.size) throw damaged();
     if (id === TRACK_TYPE) found.hasDataTrack ||= number(await reader.read(at, to)) > 2;
+    if (id === CODEC_ID) found.hasDataTrack ||= !PLAIN_CODECS.test(text(await reader.read(at, to)));
+    if (id === ATTACHMENTS) found.hasDataTrack = true;
     // The element itself stays, because the file's index points to it.
     if (id === TAGS && to - at >= 2) found.blanks.push({ from: at, to, head: voidHead(to - at) });
     at = to;

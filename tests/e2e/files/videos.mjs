@@ -129,6 +129,10 @@ test('the sender is asked if a position may remain', limit, async () => {
     'gopro.mp4': film(track('meta', box('gpmd'))),
     'apple.mov': film(track('meta', box('mebx', 'com.apple.quicktime.location.ISO6709'))),
     'dashcam.mp4': film(box('gps ')),
+    'time-lapse.mov': film(track('vide', box('jpeg'))),
+    'time-lapse.mp4': film(track('vide', box('mp4v'))), // as ffmpeg stores JPEG frames there
+    'time-lapse.mkv': join(fixture('tagged.webm').toString('latin1').replace('V_VP8', 'V_MJP')),
+    'attached.mkv': join(fixture('tagged.webm'), '\x19\x41\xa4\x69\x92', POSITION),
     'cut.mp4': plain.subarray(0, -3),
     'cut.webm': fixture('tagged.webm').subarray(0, -3),
     'overlong.mp4': film('\0\0\x10\0udta'),
