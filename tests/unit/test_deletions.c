@@ -215,6 +215,36 @@ static void a_room_that_leaves_the_bin_at_the_last_moment_stays_whole(void **sta
     check_through_restarts(fixture, has_same_deletions);
 }
 
+static struct room_state state_of_tea(const struct fixture *fixture)
+{
+    return catalog_find(fixture->chat.catalog, slice_of("tea"))->state;
+}
+
+static void an_archived_room_is_still_archived_after_the_bin(void **state)
+{
+    struct fixture *fixture = *state;
+    begin_team(fixture);
+    must_act_in(fixture, "tea", OLA, EVENT_MESSAGE_SENT, "hello");
+    for (team_format = FORMAT_BIN; team_format <= FORMAT_KEPT_ARCHIVES; team_format++) {
+        for (int archived_at = 0; archived_at <= 2; archived_at++) { /* 2 = never */
+            for (int turn = 0; turn < 2; turn++) { /* a restore puts it in a second time */
+                if (turn == archived_at)
+                    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ARCHIVED, "yes");
+                must_act_in(fixture, "tea", KARI, EVENT_ROOM_BINNED, "yes");
+            }
+            must_act_in(fixture, "tea", KARI, EVENT_ROOM_BINNED, "no");
+            assert_int_equal(state_of_tea(fixture).is_archived,
+                             archived_at < 2 && team_format >= FORMAT_KEPT_ARCHIVES);
+            must_act_in(fixture, "tea", KARI, EVENT_ROOM_ARCHIVED, "no");
+        }
+    }
+    team_format = FORMAT_KEPT_ARCHIVES;
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_ARCHIVED, "yes");
+    must_act_in(fixture, "tea", KARI, EVENT_ROOM_BINNED, "yes");
+    store_the_rest(fixture);
+    check_through_restarts(fixture, has_same_deletions);
+}
+
 static int read_number(void *number, struct shared *bytes)
 {
     struct event event;
@@ -248,6 +278,7 @@ int main(void)
         STORE_TEST(the_sweep_finds_the_last_expired_message_and_the_wipe_erases_up_to_it),
         STORE_TEST(a_deleted_room_loses_its_members_names_and_texts),
         STORE_TEST(a_room_that_leaves_the_bin_at_the_last_moment_stays_whole),
+        STORE_TEST(an_archived_room_is_still_archived_after_the_bin),
         STORE_TEST(the_bin_begins_again_in_a_history_that_is_longer_than_the_window),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -36,7 +36,8 @@ static enum chat_rejection judge_binning(const struct chat *chat, const struct r
 {
     if (!accounts_enabled(chat->accounts)) return CHAT_ACCOUNTS_OFF;
     if (state->people.len > 0) return CHAT_IS_DIRECT;
-    bool is_default_again = state->was_default && state->is_binned && slice_is(command->text, "no");
+    bool opens = state->is_binned && !state->stays_archived && slice_is(command->text, "no");
+    bool is_default_again = opens && state->was_default;
     return !is_default_again || room_fits_defaults(chat->catalog, command->room) ? CHAT_ACCEPTED
                                                                                  : CHAT_NO_DEFAULT;
 }

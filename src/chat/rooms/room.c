@@ -105,6 +105,7 @@ struct room_state room_state_read(struct slice value)
     state.slack_id = wire_get_long_text(&parts);
     state.binned_number = wire_get_u64(&parts);
     state.binned_ms = (int64_t)wire_get_u64(&parts);
+    state.stays_archived = wire_get_u8(&parts) != 0;
     return state;
 }
 
@@ -235,6 +236,7 @@ static struct shared *encode(const struct room_state *state)
     if (state->is_binned) {
         wire_put_u64(&out, state->binned_number);
         wire_put_u64(&out, (uint64_t)state->binned_ms);
+        if (state->stays_archived) wire_put_u8(&out, 1);
     }
     return shared_copy(buf_slice(&out));
 }
@@ -261,14 +263,25 @@ static bool ends_description(const struct room_state *state, const struct event 
                                           : state->description_number == event->about;
 }
 
+/* The bin archives a room, so stays_archived remembers whether people have archived it too. A
+ * rescue repeats room_binned before an earlier room_archived, so their order must not matter. */
+static void apply_bin(struct room_state *state, const struct event *event, bool is_on)
+{
+    bool keeps_archives = event->version >= FORMAT_KEPT_ARCHIVES;
+    if (event->kind == EVENT_ROOM_ARCHIVED && state->is_binned)
+        state->stays_archived = is_on && keeps_archives;
+    if (event->kind != EVENT_ROOM_BINNED || !(is_on || state->is_binned)) return;
+    bool is_archived_apart = state->is_binned ? state->stays_archived : state->is_archived;
+    state->stays_archived = is_on && is_archived_apart && keeps_archives;
+    state->is_archived = is_on || is_archived_apart;
+    state->binned_number = event->number;
+    state->binned_ms = event->at_ms;
+}
+
 static void apply_switch(struct room_state *state, const struct event *event)
 {
     bool is_on = slice_is(event->body, "yes");
-    if (event->kind == EVENT_ROOM_BINNED && (is_on || state->is_binned)) {
-        state->is_archived = is_on;
-        state->binned_number = event->number;
-        state->binned_ms = event->at_ms;
-    }
+    apply_bin(state, event, is_on);
     for (const struct room_switch *one = room_switches; one->name != NULL; one++)
         if (event->kind == one->kind) set_switch(state, one, is_on);
     bool is_chosen = state->is_default || state->was_default;

@@ -17,7 +17,7 @@
  *                                 | the same for pins, notes and slack_id, up to the last one that
  *                                 is not empty. Notes and slack_id need version 4
  *                                 | in the bin, after all of those: binned_number and binned_ms,
- *                                 u64 each
+ *                                 u64 each | 1 u8, only if stays_archived
  *
  * A note is number u64 | seq u64 | at_ms u64 | is removal u8 | count u32 | by 16 | named 3 * 16.
  *
@@ -94,6 +94,7 @@ struct room_state { /* the slices point into the value, and may be empty */
     bool lacks_creation;     /* no room_created has followed that event */
     uint64_t binned_number;  /* of the event that has put it into the bin, while it is there */
     int64_t binned_ms;       /* the time of that event */
+    bool stays_archived;     /* it is in the bin, and is still archived when it leaves the bin */
 };
 
 enum { ROOM_BIN_S = 30 * 86400 }; /* a room in the bin is archived, and deleted after this time */

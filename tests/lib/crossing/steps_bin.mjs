@@ -101,7 +101,7 @@ step('the daily message is not sent, and Ola is reminded of it', async () => {
 step('the room comes back into its section, with what was unread', async () => {
   await ada.page.goto(`${nodeOf(ada).url}/-/admin?show=deleting`);
   await ada.tab.accessible();
-  await click(ada, 'Open it again');
+  await click(ada, 'Bring it back');
   await ada.page.locator('#bin > li').waitFor({ state: 'detached' });
   expected.privateRooms = ['Harvest'];
   expected.log.unshift('ada took a private room out of the bin');
