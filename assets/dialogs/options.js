@@ -10,6 +10,7 @@ import { tr } from "../base/words.js";
  * @property {string} [icon]    or the class of an icon
  * @property {string} [face]    or a person's picture, as HTML from the server
  * @property {string} [login]
+ * @property {string} [id]      names that person in a form, even if their login changes
  * @property {string} [title]   a person's job title
  * @property {string} [detail]
  * @property {string} [note]    a line below the label

@@ -99,7 +99,8 @@ class Picker {
       if (finding !== this.finding) return false;
       this.finding = null;
       /** @type {Choice[]} */
-      const found = (people ?? []).map(Options.person);
+      const found = (people ?? []).map((/** @type {any} */ one) =>
+        ({ ...Options.person(one), id: one.id }));
       found.sort((a, b) => this.lengthFor(b) - this.lengthFor(a));
       this.show(found.filter(one => !this.chosen.some(({ value }) => value === one.value)), true);
       this.status.textContent = people && !this.options.chosen ? tr("Nobody else was found.") : "";
@@ -159,7 +160,7 @@ class Picker {
   onFormData({ target, formData }) {
     const { field, chosen } = this;
     if (target !== field.form || !chosen.length) return;
-    formData.set(field.name, [...chosen.map(one => one.value), field.value].join(","));
+    formData.set(field.name, [...chosen.map(one => one.id ?? one.value), field.value].join(","));
   }
 
   afterPatch() {

@@ -9,6 +9,7 @@
 #include "chat/accounts/all_accounts.h"
 #include "chat/accounts/mailed_links.h"
 #include "chat/accounts/push_language.h"
+#include "chat/form_ids.h"
 #include "config/config.h"
 #include "mail/mail.h"
 
@@ -18,6 +19,7 @@
 static const struct room_card *take_room(struct task *task, struct slice name)
 {
     if (name.len == 0) return NULL;
+    name = form_id_resolve_room(task->tables.catalog, name);
     const struct account *inviter = task_reader(task);
     bool is_ambiguous = false;
     const struct room_card *card = catalog_find_for(task->tables.catalog, inviter, name);

@@ -197,7 +197,11 @@ struct slice task_field(const struct task *task, const char *name);
 bool task_take_login(struct task *task, struct slice typed);
 /* The principal_reader of the actor. */
 const struct account *task_reader(const struct task *task);
-/* Calls task_take_login, and returns the person with that login if the actor sees them. */
+/* Returns the account that a page has named by its id (chat/form_ids.h), and copies its login.
+ * Returns NULL for any other text, and for an account that is erased or hidden from the actor. */
+const struct account *task_find_id(struct task *task, struct slice posted);
+/* Calls task_take_login, and returns the person with that login if the actor sees them. A page may
+ * give their id instead. */
 const struct account *task_find_login(struct task *task, struct slice typed);
 /* Fails the task and returns false unless the actor may read task->room. */
 bool task_take_room(struct task *task);

@@ -1,7 +1,7 @@
 livetea_layer(chat
     SOURCES
-        apply.c chat.c command.c dedup.c event.c event_json.c execute.c ids.c kinds.c outcome.c
-        permissions.c rate.c read_model.c rejections.c validate.c
+        apply.c chat.c command.c dedup.c event.c event_json.c execute.c form_ids.c ids.c kinds.c
+        outcome.c permissions.c rate.c read_model.c rejections.c validate.c
         accounts/account.c accounts/account_body.c accounts/account_codec.c accounts/account_rules.c
         accounts/account_words.c accounts/accounts.c accounts/address_list.c accounts/bot_makers.c
         accounts/bots.c accounts/credentials.c accounts/grant.c accounts/items.c

@@ -4,6 +4,7 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/form_ids.h"
 #include "pages/message/markup.h"
 #include "pages/pages.h"
 #include "pages/paging.h"
@@ -120,7 +121,7 @@ static void rooms_handle_info(struct live *live, void *page, int kind, const str
 
 struct rooms_row {
     struct my_room room;
-    struct slice key, settings, detail, members;
+    struct slice key, id, settings, detail, members;
     struct html last; /* time of the last message, if there is no description */
     const char *badge;
     bool may_join;
@@ -128,7 +129,7 @@ struct rooms_row {
 
 struct rooms_page {
     struct visitor_view v;
-    struct slice words, login, create, error;
+    struct slice words, me, create, error;
     struct slice path; /* where Cancel leads */
     struct {
         struct slice question;
@@ -162,6 +163,8 @@ static struct rooms_row row_of(struct live *live, const struct room_card *card, 
                                                : trc(language, "badge of a room", "joined");
     if (card->state.is_archived) row.badge = trc(language, "badge of a room", "archived");
     if (card->state.is_binned) row.badge = trc(language, "badge of a room", "in the bin");
+    form_id_add_room(text, card);
+    row.id = arena_move(arena, text);
     buf_add(text, slice_of("/-/rooms"));
     buf_add(text, card->path);
     row.settings = arena_move(arena, text);
@@ -201,7 +204,8 @@ static void fill(struct rooms_page *view, const struct rooms_model *model)
     struct arena *arena = &view->v.mine.arena;
     LOCAL_BUF(text, HTTP_LINE_MAX);
     view->words = route_words(live->route);
-    view->login = slice_from(live->session->principal.login);
+    form_id_add_account(&text, &live->session->principal.id);
+    view->me = arena_move(arena, &text);
     buf_add(&text, slice_of("/-/rooms?create="));
     text_escape_url(&text, view->words);
     view->create = arena_move(arena, &text);

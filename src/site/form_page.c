@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/form_ids.h"
 #include "node/worker/submit.h"
 #include "pages/route.h"
 #include "pages/when.h"
@@ -210,7 +211,8 @@ static void on_done(const struct task *task)
         page->view.action = slice_from(page->form->name);
         page->view.is_binning = task->action == &action_bin_room;
         page->view.keep = task_field(task, "keep");
-        page->view.sender = task_field(task, "sender");
+        if (task->action == &action_purge)
+            page->view.sender = form_page_account_id(page, &task->tally.sender_id);
         page->show(page);
     } else if (task->credential.number != 0 && task->credential.kind == CREDENTIAL_SESSION) {
         enter(page);
@@ -343,6 +345,18 @@ struct slice form_page_when(struct form_page *page, int64_t ms)
 {
     struct locale locale = site_locale(page->ctx, page->request);
     when_add_html(&page->text, WHEN_FULL, ms, clock_wall_ms(), locale);
+    return form_page_keep(page);
+}
+
+struct slice form_page_account_id(struct form_page *page, const struct sender_id *id)
+{
+    form_id_add_account(&page->text, id);
+    return form_page_keep(page);
+}
+
+struct slice form_page_room_id(struct form_page *page, const struct room_card *card)
+{
+    form_id_add_room(&page->text, card);
     return form_page_keep(page);
 }
 

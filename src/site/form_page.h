@@ -21,7 +21,8 @@ struct form_view {               /* the fields that every template has */
     struct slice needs_tls; /* why passwords are not accepted, or empty */
     /* For confirm.heex: what a deletion would do, or empty, and the fields of its form. */
     struct slice question, action, keep, sender;
-    bool is_binning; /* the deletion can be undone */
+    bool is_binning;   /* the deletion can be undone */
+    struct slice room; /* the id of the room that the page is about, or empty */
 };
 
 struct form_choice { /* an option of a select */
@@ -91,6 +92,9 @@ struct slice form_page_typed(const struct form_page *page, const struct action *
 bool form_page_blames(const struct form_page *page, const struct action *action, const char *field);
 /* Returns HTML: a <time> such as "Today, 14:05", in the reader's time zone. */
 struct slice form_page_when(struct form_page *page, int64_t ms);
+/* Return the value that names an account or a room in a form (chat/form_ids.h). */
+struct slice form_page_account_id(struct form_page *page, const struct sender_id *id);
+struct slice form_page_room_id(struct form_page *page, const struct room_card *card);
 /* Says that the room is in the bin, and when it is deleted. */
 struct html form_page_bin(struct form_page *page, const struct room_card *card);
 /* Sets `choices` to the usual retention times and the present one, and returns their number. For a

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "chat/accounts/address_list.h"
 #include "chat/accounts/mailed_links.h"
+#include "chat/form_ids.h"
 #include "node/worker/tasks.h"
 
 enum { SENDING_MS = HTTP_RESPONSE_MAX_MS - 2 * BARRIER_DEADLINE_MS };
@@ -134,7 +135,8 @@ static void fill_choices(struct form_page *page, struct invite_box *box)
         const struct room_card *card = catalog_find_id(ctx->catalog, &inviter->memberships[i].room);
         if (!inviter_may_add(inviter, card)) continue;
         struct form_choice *choice = &box->choices[box->choices_count++];
-        buf_printf(&page->text, "guest %.*s", (int)card->key.len, card->key.at);
+        buf_add(&page->text, slice_of("guest "));
+        form_id_add_room(&page->text, card);
         choice->value = form_page_keep(page);
         card_add_title(&page->text, card, ctx->accounts, &inviter->id, page->language);
         struct slice title = form_page_keep(page);

@@ -93,6 +93,7 @@ static void fill(struct form_page *page, struct room_settings_page *view,
     const struct account *me = accounts_find(ctx->accounts, &ctx->caller.principal.id);
     bool may_change = !card_is_direct(card) && !card->state.is_archived;
     bool is_open = may_change && !room_is_private(card->key);
+    page->view.room = form_page_room_id(page, card);
     *view = (struct room_settings_page){
         .f = page->view,
         .path = card->path,

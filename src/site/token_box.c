@@ -84,10 +84,10 @@ static struct slice typed(const struct form_page *page, const char *field)
     return form_page_typed(page, &action_make_named_token, field);
 }
 
-static bool is_ticked(const struct form_page *page, struct slice key)
+static bool is_ticked(const struct form_page *page, struct slice id)
 {
     for (struct slice rest = typed(page, "rooms"); rest.len > 0;)
-        if (slice_equal(slice_cut(&rest, '\n'), key)) return true;
+        if (slice_equal(slice_cut(&rest, '\n'), id)) return true;
     return false;
 }
 
@@ -95,13 +95,14 @@ static void add_room(struct form_page *page, struct token_box *box, const struct
 {
     const struct request_context *ctx = page->ctx;
     struct token_room *room = &box->rooms[box->rooms_count++];
+    struct slice id = form_page_room_id(page, card);
     add_title(page, card);
-    *room = (struct token_room){.key = card->key,
+    *room = (struct token_room){.id = id,
                                 .title = form_page_keep(page),
                                 .is_direct = card_is_direct(card),
                                 .is_private = room_is_private(card->key) && !card_is_direct(card),
                                 .has_guests = accounts_count_guests(ctx->accounts, &card->id) > 0,
-                                .is_ticked = is_ticked(page, card->key)};
+                                .is_ticked = is_ticked(page, id)};
     for (struct slice rest = card->state.people; rest.len > 0;
          rest = slice_skip(rest, sizeof(struct sender_id))) {
         const struct account *person = accounts_find(ctx->accounts, (const void *)rest.at);

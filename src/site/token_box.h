@@ -11,7 +11,7 @@ struct token_row {
 };
 
 struct token_room { /* a checkbox */
-    struct slice key, title;
+    struct slice id, title;
     struct slice login; /* of the other person in a conversation, because names can be equal */
     bool is_direct, is_private, has_guests, is_ticked;
 };

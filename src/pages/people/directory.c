@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/form_ids.h"
 #include "chat/markup/groups.h"
 #include "chat/rooms/guest_isolation.h"
 #include "chat/rooms/room_rules.h"
@@ -281,6 +282,9 @@ static void add_person(struct buf *out, const struct account *account,
     directory_add_direct(&path, query->accounts, query->reader, account);
     begin_item(out, account_name(account), buf_slice(&path));
     json_add_text(out, "login", slice_from(account->login));
+    LOCAL_BUF(id, FORM_ID_MAX);
+    form_id_add_account(&id, &account->id);
+    json_add_text(out, "id", buf_slice(&id));
     if (account->title[0] != '\0') json_add_text(out, "title", slice_from(account->title));
     json_add_text(out, "face", buf_slice(&face));
     if (catalog_find_for(query->catalog, query->reader, slice_skip(buf_slice(&path), 1)) != NULL)

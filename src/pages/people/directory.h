@@ -37,10 +37,10 @@ void directory_add_rooms(struct buf *out, const struct directory_query *query);
 void directory_add_destinations(struct buf *out, const struct live *live);
 /* Adds "rooms" for an open cluster, from the rooms that the host lists. */
 void directory_add_open_rooms(struct buf *out, const struct page_host *host, struct slice typed);
-/* Adds "people":[{"login","name","path","face"}], best first. Bots also have "bot":true. The path
- * is that of the reader's direct conversation with them; "exists":true says that it has begun.
- * A person may also have a "title", a "status", and "paused":true or, in their quiet hours,
- * "quiet":true. */
+/* Adds "people":[{"login","id","name","path","face"}], best first. The id is for forms. Bots also
+ * have "bot":true. The path is that of the reader's direct conversation with them; "exists":true
+ * says that it has begun. A person may also have a "title", a "status", and "paused":true or, in
+ * their quiet hours, "quiet":true. */
 void directory_add_people(struct buf *out, const struct directory_query *query);
 
 /* Is a guest in this room or conversation? A deactivated one counts too. */

@@ -2,6 +2,7 @@
 
 #include "actions/actions.h"
 #include "base/clock.h"
+#include "chat/form_ids.h"
 #include "chat/messages/fallback_names.h"
 #include "pages/message/bot_marks.h"
 #include "pages/message/markup.h"
@@ -195,8 +196,8 @@ void person_describe(struct person_card *card, const struct live *live,
         .may_message = person->is_active};
     if (card->is_own || !account_is_guest(page_account(live)))
         card->about = slice_from(person->about);
-    buf_printf(&text, "@%s", person->login);
-    card->mention = arena_move(arena, &text);
+    form_id_add_account(&text, &person->id);
+    card->id = arena_move(arena, &text);
     side_add_mark(&text, &person->id);
     card->mark = arena_move(arena, &text);
     directory_add_direct(&text, page_accounts(live->host), page_account(live), person);

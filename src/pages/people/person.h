@@ -13,7 +13,7 @@ struct person_card {
     struct html paused_until; /* empty without a pause */
     struct slice name, login, title, status, local_time;
     struct slice about;      /* empty for a guest, unless it is their own */
-    struct slice mention;    /* "@login" */
+    struct slice id;         /* for forms: chat/form_ids.h */
     struct slice local_date; /* without a zone, so that a script formats it as it is */
     struct slice mark;       /* an erased person has no login */
     struct slice on_message; /* the phx-click of the button "Message" */

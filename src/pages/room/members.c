@@ -5,8 +5,10 @@
 #include "actions/actions.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/form_ids.h"
 #include "chat/messages/fallback_names.h"
 #include "pages/people/person.h"
+#include "pages/sidebar/sidebar.h"
 
 enum { ROWS_MAX = 500, TEXT_MAX = 4096 };
 
@@ -75,6 +77,8 @@ static struct member_row row_of(const struct account *account, const struct room
     LOCAL_BUF(text, TEXT_MAX);
     person_add_face(&text, live->host, account);
     row.face.text = arena_move(arena, &text);
+    form_id_add_account(&text, &account->id);
+    row.id = arena_move(arena, &text);
     row.is_appointed = room_has_appointed(card, account);
     if (row.is_appointed || (account->role == ROLE_ADMIN && !card_is_direct(card)))
         /* Translators: a badge of a member who manages the room. */
@@ -102,6 +106,15 @@ static bool offers_manager(const struct room_card *card, const struct account *a
            !sender_id_equal(&account->id, &card->state.creator);
 }
 
+/* A question finds its form by this id after the answer, when the login may be another person's. */
+static struct slice name_form(const char *deed, const struct account *account, struct arena *arena)
+{
+    LOCAL_BUF(id, TEXT_MAX);
+    buf_printf(&id, "%s-", deed);
+    side_add_mark(&id, &account->id);
+    return arena_move(arena, &id);
+}
+
 static void fill_rows(struct members_view *view, const struct room_card *card,
                       const struct live *live, struct arena *arena)
 {
@@ -121,14 +134,13 @@ static void fill_rows(struct members_view *view, const struct room_card *card,
     view->rows_count = view->has_more ? ROWS_MAX : count;
     view->rows = arena_take(arena, (view->rows_count + 1) * sizeof *view->rows);
     for (size_t i = 0; i < view->rows_count; i++) {
-        view->rows[i] = row_of(all[i].account, card, live, arena);
+        struct member_row *row = &view->rows[i];
+        *row = row_of(all[i].account, card, live, arena);
         if (may_remove && all[i].account != me)
-            buf_printf(&text, "remove-%s", all[i].account->login);
-        view->rows[i].form = arena_move(arena, &text);
+            row->form = name_form("remove", all[i].account, arena);
         if (may_remove && view->may_add && offers_manager(card, all[i].account))
-            buf_printf(&text, view->rows[i].is_appointed ? "dismiss-%s" : "appoint-%s",
-                       all[i].account->login);
-        view->rows[i].manager_form = arena_move(arena, &text);
+            row->manager_form =
+                name_form(row->is_appointed ? "dismiss" : "appoint", all[i].account, arena);
     }
     mem_free(all);
 }
@@ -151,5 +163,7 @@ void members_fill(struct members_view *view, const struct members *members, cons
                               .question = posted ? posted->question : slice_from(members->question),
                               .typed = posted ? posted->people : slice_of(""),
                               .field = arena_move(arena, &field)};
+    form_id_add_room(&field, card);
+    view->room = arena_move(arena, &field);
     fill_rows(view, card, live, arena);
 }

@@ -12,9 +12,9 @@ struct members {
 
 struct member_row {
     struct html face;
-    struct slice name, login;
-    struct slice person, direct; /* for a person: the login, and the path to write to them */
-    struct slice form;           /* the id of the form that removes them; empty = not allowed */
+    struct slice name, login, id; /* id: see chat/form_ids.h */
+    struct slice person, direct;  /* for a person: the login, and the path to write to them */
+    struct slice form;            /* the id of the form that removes them; empty = not allowed */
     const char *badge;
     struct slice manager_form; /* the id of the form that appoints or dismisses; empty = none */
     bool is_appointed;         /* as a manager */
@@ -24,6 +24,7 @@ struct members_view { /* the template's fields; the texts are in the arena */
     struct member_row *rows;
     size_t rows_count;
     struct slice error, question, typed, field;
+    struct slice room; /* its id for the forms */
     bool is_open, may_add, has_more;
 };
 

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "chat/form_ids.h"
 #include "chat/markup/groups.h"
 #include "chat/rooms/guest_isolation.h"
 #include "chat/rooms/room_rules.h"
@@ -510,7 +511,8 @@ void room_controls_fill(struct room_controls_view *view, const struct room_contr
         view->may_join = !view->is_archived && membership == NULL;
         if (!view->is_archived) fill_bell(view, membership, language);
         if (membership != NULL) fill_menu(view, membership, live);
-        view->login = slice_from(live->session->principal.login);
+        form_id_add_account(&text, &live->session->principal.id);
+        view->me = arena_move(arena, &text);
         buf_add(&text, card->path);
         buf_add(&text, slice_of("/members"));
         view->members = arena_move(arena, &text);

@@ -27,7 +27,7 @@ struct room_controls_view { /* the template's fields; the texts are in the arena
     struct my_room shown;
     struct slice details;  /* the path of the room's settings; empty in an open cluster */
     struct slice members;  /* the path of the panel with its members */
-    struct slice login;    /* the reader's */
+    struct slice me;       /* the reader's id for forms */
     struct slice search;   /* the path of the search in this room */
     struct slice files;    /* the path of the search for its files */
     struct slice call_url; /* the setting ui.call_url; empty: no calls */

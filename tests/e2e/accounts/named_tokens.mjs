@@ -180,11 +180,15 @@ test('the settings page makes, lists and revokes them', limit, async () => {
       { cookie: browser.cookie },
     );
 
-  const refused = (await post('full', [room, 'lobby'])).text;
+  const lobby = attribute(
+    inputs(html, 'rooms').find(tag => tag.includes('"@id:')),
+    'value',
+  );
+  const refused = (await post('full', [room, lobby])).text;
   assert.match(refused, /That choice includes all rooms/);
   assert.match((await post('read', [])).text, /Tick at least one room/);
-  assert.deepEqual(ticked(refused, 'rooms').sort(), ['lobby', room]);
-  const made = (await post('write', [room, 'lobby'])).text;
+  assert.deepEqual(ticked(refused, 'rooms').sort(), [lobby, room]);
+  const made = (await post('write', [room, lobby])).text;
   const configuration = element(made, 'textarea', tag => attribute(tag, 'id') === 'configuration');
   const { url, headers } = JSON.parse(textOf(configuration)).mcpServers.livetea;
   const token = headers.Authorization.slice('Bearer '.length);

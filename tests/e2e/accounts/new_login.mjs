@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { program, run } from '../../lib/cluster.mjs';
+import { attribute, tags } from '../../lib/html.mjs';
 import { Site } from '../../lib/import_site.mjs';
 import { goOffline } from '../../lib/offline.mjs';
 import { outputOf } from '../../lib/requests.mjs';
@@ -20,11 +21,22 @@ import {
   startTeam,
 } from '../../lib/team.mjs';
 import { through } from '../../lib/through.mjs';
-import { until } from '../../lib/wait.mjs';
+import { becomes, until } from '../../lib/wait.mjs';
 
 const skip = goOffline(import.meta.url);
 const { StandIn } = await import('../../lib/providers.mjs');
 const { Team, Visitor } = await import('../../lib/provider_team.mjs');
+
+/* The hidden fields of the first form after `start` that contains `mark`. */
+function formOf(html, mark, start = '') {
+  const forms = html.slice(html.indexOf(start)).match(/<form.*?<\/form>/gs);
+  const inputs = tags(
+    forms.find(one => one.includes(mark)),
+    'input',
+  );
+  const hidden = inputs.filter(tag => attribute(tag, 'type') === 'hidden');
+  return Object.fromEntries(hidden.map(tag => [attribute(tag, 'name'), attribute(tag, 'value')]));
+}
 
 describe('a new login', { skip }, () => {
   const team = new Team();
@@ -176,13 +188,88 @@ describe('a new login', { skip }, () => {
   test('the administration has a form, which keeps a refused login', async () => {
     await addPerson(cluster, 'per');
     const browser = await new Browser(node).signIn('boss');
-    await browser.open('/-/admin?rename=per');
-    const refused = await browser.post({ do: 'login', account: 'per', login: 'boss' });
+    const { login: id } = formOf((await browser.open('/-/admin')).html, '', 'data-login="per"');
+    const form = formOf((await browser.open(`/-/admin?rename=${id}`)).html, 'id="login-form"');
+    await browser.open('/-/admin'); // the form's action
+    const refused = await browser.post({ ...form, login: 'boss' });
     assert.match(browser.error, /taken/);
     assert.match(refused.html, /id="new-login"[^>]* value="boss"/);
-    const { html } = await browser.post({ do: 'login', account: 'per', login: 'pia' });
+    const { html } = await browser.post({ ...form, login: 'pia' });
     assert.match(html, /The login is changed.*data-login="pia"/s);
     assert.doesNotMatch(html, /id="new-login"/);
+  });
+
+  test('the forms of an old page act on the person whom it has shown', async () => {
+    const first = await addPerson(cluster, 'sam');
+    await must(node, 'POST /api/rooms', boss, { name: 'stale', members: ['sam'] });
+    await must(node, 'POST /api/rooms/stale/messages', first, { text: 'by the first' });
+    const browser = await new Browser(node).signIn('boss');
+    const formAt = async (path, mark) =>
+      formOf((await browser.open(path)).html, mark, 'data-login="sam"');
+    const post = async (path, fields) => {
+      await browser.open(path);
+      await browser.post(fields);
+      return browser.error;
+    };
+    const person = await formAt('/-/admin', 'value="deactivate"');
+    const direct = await formAt('/-/people', 'value="direct"');
+    const manager = await formAt('/stale/members', 'value="manager"');
+    const removal = await formAt('/stale/members', 'value="remove"');
+    await post('/-/admin?show=deleting', { do: 'purge', sender: 'sam' });
+    const purge = formOf(browser.page.html, 'id="confirm-form"');
+
+    await change('sam', { login: 'samuel', forget: true });
+    const second = await addPerson(cluster, 'sam');
+    await must(node, 'PUT /api/rooms/stale/members/sam', boss);
+    await must(node, 'POST /api/rooms/stale/messages', second, { text: 'by the second' });
+    const members = async (room, has = () => true) =>
+      (await must(node, `GET /api/rooms/${room}/members`, boss)).members
+        .filter(has)
+        .map(one => one.login)
+        .sort();
+    await post('/-/people', { ...direct, do: 'direct' });
+    assert.deepEqual(await members(browser.page.path.slice(1)), ['boss', 'samuel']);
+    await post('/-/rooms/stale', manager);
+    assert.deepEqual(await members('stale', one => one.manager), ['boss', 'samuel']);
+    await post('/-/rooms/stale', removal);
+    assert.deepEqual(await members('stale'), ['boss', 'sam']);
+    await post('/-/admin?show=deleting', { ...purge, confirm: 'true' });
+    await becomes(async () => {
+      const { messages } = await must(node, 'GET /api/rooms/stale/messages', boss);
+      return messages.flatMap(one => one.text || []);
+    }, ['by the second']);
+    for (const deed of ['role', 'deactivate', 'erase'])
+      assert.equal(await post('/-/admin', { ...person, do: deed }), '');
+    assert.match(await post('/-/admin', { ...person, do: 'activate' }), /Nobody has/);
+    assert.equal(await accountOf('samuel'), undefined);
+    assert.equal((await must(node, 'GET /api/me', second)).role, 'member');
+  });
+
+  test('the forms of an old page spare a new room with the same name', async () => {
+    await must(node, 'POST /api/rooms', boss, { name: 'reused' });
+    const browser = await new Browser(node).signIn('boss');
+    const { html: settings } = await browser.open('/-/settings');
+    const [, rooms] = /name="rooms" value="([^"]*)"(?:(?!<input).)*reused/s.exec(settings);
+    const { html } = await browser.open('/-/rooms/reused');
+    const question = (await browser.post({ do: 'delete' })).html;
+    await operate(cluster, 'POST /api/rooms/reused/delete', { confirm: true });
+    await must(node, 'POST /api/rooms', boss, { name: 'reused' });
+    for (const fields of [
+      { ...formOf(question, 'id="confirm-form"'), confirm: 'true' },
+      { ...formOf(html, 'id="state-form"'), archived: 'true' },
+      { ...formOf(html, 'id="rename-form"'), name: 'renamed' },
+      { ...formOf(html, 'id="switches-form"'), default: 'true' },
+      { ...formOf(html, 'id="retention-form"'), keep: '1d' },
+      { ...formOf(html, 'id="delete-form"'), do: 'bin' },
+    ]) {
+      await browser.post(fields);
+      assert.match(browser.error, /another room with the same name/);
+    }
+    await browser.post({ ...formOf(browser.page.html, 'id="state-form"'), archived: 'true' });
+    assert.equal(browser.error, '');
+    await browser.open('/-/settings');
+    await browser.post({ do: 'named-token', name: 'Claude', choice: 'read', rooms });
+    assert.match(browser.error, /no such room/);
   });
 
   test('an import keeps the new login, and gives the old one to nobody', async t => {

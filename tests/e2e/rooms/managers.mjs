@@ -56,8 +56,8 @@ test('a manager removes people from an archived private room', limit, async () =
   await must(node, `PATCH /api/rooms/${room}`, kari, { archived: true });
   const guest = await new Guest(node).signIn('kari');
   const { html } = await guest.open(`/${room}/members`);
-  assert.match(html, /id="remove-ola"/);
-  assert.doesNotMatch(html, /id="(appoint-ola|add-form)"/);
+  assert.match(html, /Remove ola/);
+  assert.doesNotMatch(html, /id="(appoint-|add-form")/);
   guest.page.path = `/-/rooms/${room}`;
   await guest.post({ do: 'remove', login: 'ola' });
   assert.deepEqual(await managersOf(room), { kari: true });
