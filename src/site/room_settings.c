@@ -9,6 +9,7 @@
 struct room_settings_page {
     struct form_view f;
     struct slice title, path, members, typed_name, kept, webhook;
+    struct slice archive_question;
     struct html bin; /* says when it is deleted; empty unless it is in the bin */
     const char *sign, *about, *keep_help;
     bool takes_bots, may_manage, chooses_default, chooses_group, may_delete;
@@ -86,6 +87,15 @@ static void fill_webhook(struct form_page *page, struct room_settings_page *view
     view->webhook = form_page_keep(page);
 }
 
+static struct slice ask_to_archive(struct form_page *page, const struct room_card *card)
+{
+    buf_add(&page->text, slice_from(trc(page->language, "verb",
+                                        "Nobody can write in an archived room, and it leaves all "
+                                        "sidebars. You can undo this.")));
+    deleting_add_newcomers(&page->text, page->ctx->catalog, card, page->language);
+    return form_page_keep(page);
+}
+
 static void fill(struct form_page *page, struct room_settings_page *view,
                  const struct room_card *card)
 {
@@ -113,6 +123,7 @@ static void fill(struct form_page *page, struct room_settings_page *view,
     fill_kind(page, view, card);
     view->about = tr(page->language, view->about);
     if (card->state.is_binned) view->bin = form_page_bin(page, card);
+    view->archive_question = ask_to_archive(page, card);
     fill_retention(page, view, card);
     fill_webhook(page, view, card);
 }

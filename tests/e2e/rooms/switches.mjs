@@ -152,6 +152,27 @@ test('the members of a private room get the box when its creator leaves', limit,
   await tab.say('Ours');
 });
 
+test('the questions before closing a room say what newcomers lose', limit, async () => {
+  const admin = await new Guest(node).signIn('ada');
+  const warnings = async room => {
+    await admin.open(`/-/rooms/${room}`);
+    const { html } = await admin.post({ do: 'bin' });
+    const questions = [/goes into the bin[^<]*/, /write in an archived room[^"]*/];
+    return questions.map(one =>
+      one
+        .exec(html)[0]
+        .match(/not added later|in no room/g)
+        ?.join(),
+    );
+  };
+  assert.deepEqual(await warnings('lobby'), Array(2).fill('not added later,in no room'));
+  await create('welcome');
+  assert.deepEqual(await warnings('welcome'), [undefined, undefined]);
+  await must(node, 'PATCH /api/rooms/welcome', ada, { default: true });
+  assert.deepEqual(await warnings('lobby'), Array(2).fill('not added later'));
+  await must(node, 'PATCH /api/rooms/welcome', ada, { default: false });
+});
+
 test('a manager appoints and dismisses another under Members', limit, async () => {
   await must(node, 'POST /api/rooms', ola, { name: 'deputies', members: ['per'] });
   await tab.open(`${node.url}/deputies/members`);
