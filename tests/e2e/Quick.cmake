@@ -29,7 +29,7 @@ livetea_quick(accessible early_display essentials expected file_cache first_keys
     languages look lost_requests meaning media missed_messages moved_pages moving offline
     open_for_long other_scripts outbox own_menu page_work paste phone_layout picker push_browser
     reading reading_place reloading room_change script_words senders shell time_zones
-    typing unread_in_sight webkit)
+    typing unread_in_sight webkit double_clicks)
 # These follow the manual, with many commands and starts.
 livetea_quick(access backup_restic by_hand compose demo green guide kubernetes login sample_team
     slack_move staging tutorial watching year)
