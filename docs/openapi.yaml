@@ -830,7 +830,7 @@ paths:
         - `not_draining`: it is not stopping.
         - `joined`: it is a member of a cluster.
 
-        Without parameters, the cluster's own pages may read the response from another origin.
+        Without `verbose` and `cluster`, the cluster's own pages may read the response from another origin.
       parameters:
         - name: cluster
           in: query
@@ -839,6 +839,10 @@ paths:
             without details, whenever `livetea status` would fail. Its value and all other
             parameters are ignored.
           allowEmptyValue: true
+          schema: {type: string}
+        - name: origin_token
+          in: query
+          description: Only for the chat's pages. It lets the page of a removed node read the response.
           schema: {type: string}
         - name: verbose
           in: query

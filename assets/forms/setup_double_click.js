@@ -6,13 +6,17 @@
 
 const CONTROLS = "button, a, summary, label, [type=checkbox], [type=radio], [role=option]";
 const NEAR_PX = 16; // a phone also counts a quick tap on a neighbouring button
+const STEP_MS = 700; // somebody who goes on clicking, as through pictures, gets a step this often
 
 /** @type {MouseEvent | undefined} the last click that counted; it may have been on the last page */
 let first;
 
 /** @param {MouseEvent} event */
-const isRepeat = ({ detail, screenX, screenY }) =>
-  detail > 1 && (!first || Math.hypot(screenX - first.screenX, screenY - first.screenY) < NEAR_PX);
+function isRepeat({ detail, screenX, screenY, timeStamp }) {
+  if (detail < 2 || !first) return detail > 1;
+  const isNear = Math.hypot(screenX - first.screenX, screenY - first.screenY) < NEAR_PX;
+  return isNear && (detail === 2 || timeStamp - first.timeStamp < STEP_MS);
+}
 
 /** @param {MouseEvent} event */
 function onClick(event) {

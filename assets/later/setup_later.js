@@ -23,10 +23,9 @@ actions.remindOf = (room, number) =>
   whenLoaded("later", later => later.remindOf(world, room, number));
 features["/remind"] = typed =>
   People.haveAccounts && whenLoaded("later", later => later.remind(world, typed));
-document.addEventListener("click", ({ target, detail }) => {
+document.addEventListener("click", ({ target }) => {
   const button = target instanceof Element && target.closest("[data-later]");
-  // The second click of a double click could hit the next row.
-  if (button && detail < 2) whenLoaded("later", later => later.press(world, button));
+  if (button) whenLoaded("later", later => later.press(world, button));
 });
 
 const { onSent, onRefused } = outbox;

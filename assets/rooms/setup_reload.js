@@ -118,8 +118,9 @@ async function loadRoom(path) {
 }
 
 links.loadInstead = path => {
-  const room = /^\/(?!-\/)[^/?#]+/.exec(path)?.[0];
-  if (!reload.isOffered || !room || room === log.room || holdsFiles()) return false;
+  const [, name] = path.split(/[/?#]/);
+  const isOtherRoom = name && name !== "-" && `/${name}` !== log.room;
+  if (!reload.isOffered || !isOtherRoom || holdsFiles()) return false;
   loadRoom(path);
   return true;
 };

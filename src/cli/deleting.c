@@ -20,7 +20,7 @@ static const struct option_spec room_options[] = {
     ADMIN_OPTION_ROWS,
     YES_OPTION_ROW,
     {.name = "bin", .help = "Put the room into the bin, which deletes it after 30 days."},
-    {.name = "undo", .help = "Take the room out of the bin, and open it again."}};
+    {.name = "undo", .help = "Take the room out of the bin."}};
 static const struct option_spec retention_options[] = {
     ADMIN_OPTION_ROWS,
     YES_OPTION_ROW,

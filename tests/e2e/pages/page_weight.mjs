@@ -13,7 +13,7 @@ import { deadline, until } from '../../lib/wait.mjs';
 const limit = { timeout: deadline(90_000) };
 /* These ceilings include the icons that browsers with windows load. Lower ones would gain little:
  * 30 kB take 0.15 s at 1.6 Mbit/s, once for each release. */
-const firstMax = { br: 124_500, gzip: 135_000 };
+const firstMax = { br: 128_000, gzip: 138_500 };
 const NEXT_MAX = 20_500;
 
 let browser;

@@ -111,6 +111,13 @@ test('a room that newcomers join is one again after the bin, and after archiving
   await as('ola', 'PATCH /api/rooms/own', { archived: true });
   await command('delete-room', 'own', '--undo');
   await becomes(state, 'archived');
+  await as('kari', 'PATCH /api/rooms/own', { binned: true });
+  await command('delete-room', 'own', '--undo');
+  await becomes(state, 'archived');
+  await as('kari', 'PATCH /api/rooms/own', { binned: true });
+  await as('kari', 'PATCH /api/rooms/own', { archived: false });
+  await becomes(state, 'default');
+  await as('ola', 'PATCH /api/rooms/own', { archived: true });
   await as('ola', 'PATCH /api/rooms/own', { archived: false });
   await becomes(state, 'default');
 });
