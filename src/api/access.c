@@ -18,14 +18,24 @@ bool access_allows(const struct api *api, const struct http_request *request, st
         &(struct origin_request){.origin = origin, .host = request->host, .is_tls = is_tls});
 }
 
+static bool has_origin_token(const struct api *api, const struct http_request *request)
+{
+    LOCAL_BUF(token, TOKEN_MAX);
+    return http_query_get(request, "origin_token", &token) &&
+           token_is_for_origin(&api->thread->keys, buf_slice(&token),
+                               http_header_get(request, "Origin"), clock_wall_ms() / 1000);
+}
+
 bool access_allows_moved(const struct api *api, const struct http_request *request)
 {
-    struct slice origin = http_header_get(request, "Origin");
-    LOCAL_BUF(token, TOKEN_MAX);
-    if (access_allows(api, request, origin)) return true;
-    return http_query_get(request, "origin_token", &token) &&
-           token_is_for_origin(&api->thread->keys, buf_slice(&token), origin,
-                               clock_wall_ms() / 1000);
+    return access_allows(api, request, http_header_get(request, "Origin")) ||
+           has_origin_token(api, request);
+}
+
+bool access_is_from_member(const struct api *api, const struct http_request *request)
+{
+    return origins_have_member(&api->origins, http_header_get(request, "Origin")) ||
+           has_origin_token(api, request);
 }
 
 static bool is_json(const struct http_request *request)

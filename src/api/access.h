@@ -17,6 +17,9 @@ bool access_allows(const struct api *api, const struct http_request *request, st
 /* The same for the request's Origin, on the routes that a page needs to move here. The page of a
  * former member shows the query's "origin_token": see chat/accounts/token.h. */
 bool access_allows_moved(const struct api *api, const struct http_request *request);
+/* Is the request's Origin that of a present or former member? Only such a page may get that token.
+ * A program can make access_allows accept any address, by also sending it as the Host. */
+bool access_is_from_member(const struct api *api, const struct http_request *request);
 
 /* Checks a request that changes something: its origin, its content type, and that it has no
  * parameters. If it is not allowed, responds and returns false. */

@@ -225,6 +225,17 @@ bool origins_accept(const struct origins *origins, const struct http_request *re
     return !may_be_browser(request) || origins_have_host(origins, request->host);
 }
 
+bool origins_have_member(const struct origins *origins, struct slice origin)
+{
+    struct place page, url;
+    if (!split(origin, &page)) return false;
+    for (size_t i = 0; i < kept(origins); i++) {
+        if (!split(slice_from(origins->urls[i]), &url)) continue;
+        if (is_same_place(&page, &url) || is_short_for(&page, &url)) return true;
+    }
+    return false;
+}
+
 bool origins_allow(const struct origins *origins, const struct origin_request *request)
 {
     struct place page;

@@ -85,6 +85,9 @@ bool origins_have_host(const struct origins *origins, struct slice host);
 /* False if a browser may have sent this request, and to a host that is not ours. */
 bool origins_accept(const struct origins *origins, const struct http_request *request);
 
+/* Is this Origin one of the members' URLs, also with its host name cut at the first dot? */
+bool origins_have_member(const struct origins *origins, struct slice origin);
+
 /* May a page with this Origin use this node? True for
  *   - public_url, allowed_origins and the members' URLs, also with their host names cut at the
  *     first dot

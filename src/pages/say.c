@@ -483,6 +483,7 @@ static void on_quotes(struct live_event *event)
 static void on_resume_token(struct live_event *event)
 {
     struct channel *channel = event->channel;
+    const struct page_socket *socket = page_socket_of(channel);
     const struct page_host *host = page_host(channel->host);
     int64_t now_s = channel->host->wall_ms(channel->host->owner) / 1000;
     LOCAL_BUF(nodes, NODE_URLS_MAX);
@@ -491,7 +492,7 @@ static void on_resume_token(struct live_event *event)
     buf_add(&response, slice_of("{\"token\":\""));
     token_add_resume(&response, &host->keys, channel->session, now_s);
     buf_add(&response, slice_of("\",\"origin_token\":\""));
-    token_add_origin(&response, &host->keys, &page_socket_of(channel)->origin, now_s);
+    if (socket->is_from_member) token_add_origin(&response, &host->keys, &socket->origin, now_s);
     buf_add_char(&response, '"');
     json_add_text(&response, "nodes", buf_slice(&nodes));
     buf_add_char(&response, '}');

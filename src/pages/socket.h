@@ -27,6 +27,7 @@ struct page_socket {
     char cluster[OVERVIEW_CLUSTER]; /* as in struct overview */
     bool is_of_other_cluster;       /* the page must be loaded again, so it cannot join */
     struct origin_id origin;        /* of the page */
+    bool is_from_member;            /* so the page gets a token for its origin */
     /* ---- for the host ---- */
     struct node_naming naming;
     struct page_socket *next, *prev;

@@ -8,7 +8,7 @@
  *            it only in its script's memory
  *   csrf     in a meta element and each form, sent with the WebSocket's upgrade and with forms: the
  *            browser's csrf id
- *   origin   says that a node has accepted the page's Origin. A page may outlive the member that
+ *   origin   says that the page's Origin was a member's URL. A page may outlive the member that
  *            served it, and nodes that start later do not know that member's URL
  *
  * Each is base64url without padding, up to TOKEN_MAX characters. A text is its length in one byte,

@@ -2,14 +2,17 @@
 // makes such a page by changing the release in its script. typing.mjs and upgrades/old_pages.mjs
 // have real releases.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
+import WebSocket from 'ws';
 import { leaveUnseen, setHidden } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { png } from '../../lib/file_sender.mjs';
 import { request } from '../../lib/http.mjs';
 import { admit, remove, transferTo } from '../../lib/members.mjs';
-import { addPerson, addRooms, must, password, startTeam } from '../../lib/team.mjs';
+import { Page, Socket, View } from '../../lib/phoenix.mjs';
+import { addPerson, addRooms, cookiesOf, must, password, startTeam } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
 import { becomes, deadline, pause, until } from '../../lib/wait.mjs';
 
@@ -351,6 +354,28 @@ test('a page outlives the only node that it was loaded with', limit, async t => 
   assert.equal(await allows(first.url, token), true);
   assert.equal(await allows(first.url, token.slice(0, -2)), false);
   assert.equal(await allows('http://stranger.example', token), false);
+});
+
+test('only the address of a member gets an origin token', limit, async () => {
+  const page = await Page.open(node.url, '/lobby', {
+    cookie: await cookiesOf(cluster, 'Kari', node.url),
+  });
+  async function tokenFor(host) {
+    const headers = { host, origin: `http://${host}`, cookie: page.cookie };
+    const ws = new WebSocket(node.url.replace('http', 'ws') + page.socketPath, { headers });
+    await once(ws, 'open');
+    const view = await View.join(page, { socket: new Socket(node.url, ws) });
+    const replies = [];
+    ws.on('message', frame => replies.push(JSON.parse(frame)));
+    ws.send(JSON.stringify(['90', '90', 'say', 'phx_join', { session: page.session }]));
+    await until('the topic is joined', () => replies.some(frame => frame[1] === '90'));
+    ws.send(JSON.stringify(['90', '91', 'say', 'resume_token', {}]));
+    const reply = await until('the reply', () => replies.find(frame => frame[1] === '91'));
+    await view.close();
+    return reply[4].response.origin_token;
+  }
+  assert.notEqual(await tokenFor(new URL(node.url).host), '');
+  assert.equal(await tokenFor('127.0.0.9:8000'), '');
 });
 
 test('a page that was signed with a deleted secret offers to sign in', limit, async () => {
