@@ -5,6 +5,7 @@
 // has the count 0. These listeners must come before all others.
 
 const CONTROLS = "button, a, summary, label, [type=checkbox], [type=radio], [role=option]";
+const FIELDS = "textarea, input:not([type=checkbox], [type=radio])"; // they may be inside a label
 const NEAR_PX = 16; // a phone also counts a quick tap on a neighbouring button
 const STEP_MS = 700; // somebody who goes on clicking, as through pictures, gets a step this often
 
@@ -30,8 +31,9 @@ function onClick(event) {
  * @param {MouseEvent} event */
 function onPress(event) {
   const target = first?.target;
-  if (isRepeat(event) && target instanceof Element && target.closest(CONTROLS))
-    event.preventDefault();
+  const isControl =
+    target instanceof Element && target.closest(CONTROLS) && !target.matches(FIELDS);
+  if (isControl && isRepeat(event)) event.preventDefault();
 }
 
 addEventListener("click", onClick, true);

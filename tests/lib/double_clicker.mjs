@@ -140,7 +140,7 @@ export class DoubleClicker {
   }
 
   /* Resolves to the changes that the second click has made, or to null. */
-  async doubleClick(control) {
+  async clickTwice(control) {
     const once = await this.click(control);
     if (!once) return null;
     const twice = await this.press(2);

@@ -78,7 +78,7 @@ async function goTo({ path, reveal }, way = []) {
 
 /* An earlier click may have removed the control, or the session. */
 async function tryControl(place, way, control) {
-  const attempt = async () => (await goTo(place, way)) && clicker.doubleClick(control);
+  const attempt = async () => (await goTo(place, way)) && clicker.clickTwice(control);
   return (await attempt()) || reset().then(attempt);
 }
 
@@ -148,4 +148,11 @@ test('a later click, a key and the selection of a word still work', limit, async
   }
   await page.getByText('The front page, as promised').dblclick({ position: { x: 8, y: 8 } });
   await becomes(() => page.evaluate(() => `${getSelection()}`.trim()), 'The');
+  await page.fill('#compose', '/poll ');
+  await page.press('#compose', 'Enter');
+  const question = page.locator('dialog[open] label :is(input, textarea)').first();
+  await question.fill('Wonderful tea');
+  await question.dblclick({ position: { x: 20, y: 12 } });
+  await page.keyboard.type('Green');
+  assert.equal(await question.inputValue(), 'Green tea');
 });
