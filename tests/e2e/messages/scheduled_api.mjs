@@ -133,6 +133,13 @@ test('a request that is repeated with its key schedules once', limit, async () =
   assert.deepEqual(await must(node, POST, una, request), { id });
   for (const other of [{ text: 'twice' }, { due: inMinutes(40) }, { text: 'x', replaces: id }])
     assertError(await ask(node, POST, una, { ...request, ...other }), 409, 'id_used');
+  const repeat = { repeat: ['mon'], time_zone: 'UTC' };
+  for (const other of [{ room: 'lobby' }, repeat])
+    assertError(await ask(node, POST, una, { ...request, ...other }), 409, 'id_used');
+  const cleaned = body(room, 'a\u200b\u200b\u200bb', { key: 'second', ...repeat });
+  const second = await must(node, POST, una, cleaned);
+  assert.deepEqual(await must(node, POST, una, cleaned), second);
+  await must(node, `DELETE /api/me/scheduled/${second.id}`, una);
   assert.notEqual((await must(node, POST, per, request)).id, id, 'each person has their own keys');
   clock.pass(32);
   for (const who of [una, per]) await untilSent(who);
