@@ -27,7 +27,8 @@ static const struct account *find_likely(const struct accounts *accounts,
     return NULL;
 }
 
-int doubts_check_people(struct import *import)
+/* Warns of each likely match among the listed people, or among the others. Returns their number. */
+static size_t warn_of_matches(struct import *import, bool are_listed)
 {
     struct table taken = {0};
     size_t count = 0;
@@ -38,15 +39,32 @@ int doubts_check_people(struct import *import)
     for (size_t i = 0; i < import->people_count; i++) {
         const struct person *person = import->people[i];
         if (person->is_known || person->is_distinct || person->role == ROLE_BOT) continue;
+        if (person->is_listed != are_listed) continue;
         const struct account *likely = find_likely(import->past.chat.accounts, person, &taken);
         if (likely == NULL) continue;
         people_warn(import, person);
-        buf_printf(&import->warnings,
-                   "may be %s. Write %s into the column same_as, or - for another person.\n",
-                   likely->login, likely->login);
+        if (are_listed)
+            buf_printf(&import->warnings,
+                       "may be %s. Write %s into the column same_as, or - for another person.\n",
+                       likely->login, likely->login);
+        else
+            buf_printf(&import->warnings,
+                       "may be %s, but is not in users.json, and so gets another account.\n",
+                       likely->login);
         count++;
     }
     table_clear(&taken);
+    return count;
+}
+
+void doubts_warn_of_unlisted(struct import *import)
+{
+    (void)warn_of_matches(import, false);
+}
+
+int doubts_check_people(struct import *import)
+{
+    size_t count = warn_of_matches(import, true);
     /* A dry run without a table must go on, because it writes the table. */
     if (count == 0 || (import->options->dry_run && import->options->people == NULL)) return 0;
     fprintf(import->cli->err, "%.*s", (int)import->warnings.len, import->warnings.at);

@@ -165,9 +165,10 @@ int known_match_rooms(struct import *import);
 /* ---- doubts.c ---- */
 
 /* Warns of each listed person who is likely an account of the backup, unless same_as decides it.
- * Then it refuses, except in a dry run without --people. Call it before others than the listed
- * people are added. */
+ * Then it refuses, except in a dry run without --people. */
 int doubts_check_people(struct import *import);
+/* Only warns of the people who appear in messages alone, because the table cannot name them. */
+void doubts_warn_of_unlisted(struct import *import);
 /* Refuses to merge into a room that is in the bin. Call it after known_match_rooms. */
 int doubts_check_bin(struct import *import);
 

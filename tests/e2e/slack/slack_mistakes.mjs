@@ -108,6 +108,26 @@ test('a merge is refused until same_as decides each likely match', async t => {
   assert.equal(site.import(withTable).report.people.imported, 3);
 });
 
+test('a merge warns of a likely match that users.json does not list', async t => {
+  const site = await Site.open(t);
+  const zip = site.zip({
+    'users.json': [user('U1', 'nobody-else')],
+    'channels.json': [{ id: 'C1', name: 'visits', created: 1, members: ['U1'] }],
+    'visits/2024-03-04.json': [
+      {
+        type: 'message',
+        ts: '1709550000.000100',
+        user: 'W1',
+        text: 'hello',
+        user_profile: { name: 'liv' },
+      },
+    ],
+  });
+  const backup = `${fixtures}/format-7/team.backup`;
+  const { stderr } = site.run(['import', 'slack', zip, '--backup', backup, '--dry-run']);
+  assert.match(stderr, /may be liv, but is not in users\.json/);
+});
+
 test('a confirmed email address is a likely match too', async t => {
   const site = await Site.open(t);
   const users = [user('U1', 'nina', { profile: { email: 'Liv@tea.example' } })];
