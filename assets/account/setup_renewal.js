@@ -8,15 +8,18 @@ import { tr } from "../base/words.js";
 
 const CHECK_MS = 200;
 const ASLEEP_MS = 150_000; // without a new token; then the person has only just come to the page
+const UNATTENDED_MS = 600_000; // without input; such a screen must go on showing new messages
+
+const isSeen = () => !document.hidden && Date.now() - attention.inputAt < UNATTENDED_MS;
 
 const redirect = live.redirect.bind(live);
 live.redirect = (to, ...rest) => {
   const wasAsleep = Date.now() - resume.renewedAt > ASLEEP_MS;
-  if (!resume.hasLapsed || wasAsleep || !attention.isActive) return redirect(to, ...rest);
+  if (!resume.hasLapsed || wasAsleep || !isSeen()) return redirect(to, ...rest);
   live.socket.disconnect();
   offerSignIn(tr("Your login has ended. What you typed is kept."));
   const timer = setInterval(() => {
-    if (attention.isActive && !links.wish) return;
+    if (isSeen() && !links.wish) return;
     clearInterval(timer);
     redirect(links.wish?.path || to, ...rest);
   }, CHECK_MS);

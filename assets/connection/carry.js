@@ -44,7 +44,7 @@ export function pack(store, label, isSure) {
     const name = key.slice(start.length), [kind] = name.split(" ");
     if (kind === "cluster" || kind === "sighting") items[name] = ""; // drafts need these
     if (kind === "folded") items[name] = store.getItem(key) ?? "";
-    if (!["about", "draft", "message"].includes(kind)) continue;
+    if (!["about", "draft", "form", "message"].includes(kind)) continue;
     const stored = store.getItem(key) ?? "", isMessage = kind === "message";
     const value = isMessage ? withoutFiles(stored) : stored;
     const size = String(new URLSearchParams({ [name]: JSON.stringify(value) })).length + 20;

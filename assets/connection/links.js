@@ -23,9 +23,9 @@ export class Links {
     this.world = world;
     /** @type {{path: string, act: () => void} | null} the last click without a connection */
     this.wish = null;
-    /** @type {Trip | null} that of the last step in the history, if the client undoes the step */
+    /** @type {Trip | null} the way of the last popstate event; null unless the client undoes it */
     this.trip = null;
-    /** @type {Trip | null} the same for the step before */
+    /** @type {Trip | null} the way of the popstate event before the last one */
     this.lastTrip = null;
     /** Called when `wish` has changed. */
     this.onWish = () => {};
@@ -59,7 +59,7 @@ export class Links {
    * @param {string} path @param {number} step */
   waitToTraverse(path, step) {
     const key = window.navigation?.currentEntry?.key;
-    if (key) return this.wait({ path, act: () => window.navigation.traverseTo(key) });
+    if (key) return this.wait({ path, act: () => window.navigation?.traverseTo?.(key) });
     const trip = this.trip = this.lastTrip ?? { path, steps: 0 };
     trip.steps += step;
     this.wait({ path: trip.path, act: () => history.go(trip.steps) });

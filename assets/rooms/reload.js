@@ -24,7 +24,7 @@ export class Reload {
   static CHECK_MS = 2000;
   static RETRY_MS = 20_000; // after a request that has brought no other edition
   static PATIENCE_MS = 10_000; // for that request
-  static CLICK_MS = 1000; // the same for a change of room, plus twice the last request's time
+  static CLICK_MS = 1000; // a change of room waits this long, plus twice the last request's time
   static TRIED_MS = 3_600_000; // an upgrade may be taken back and repeated, so a note expires
 
   /**

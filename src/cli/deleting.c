@@ -176,8 +176,7 @@ const struct cli_command delete_room_command = {
     .arguments = "ROOM [--bin | --undo] [--yes]",
     .summary = "deletes a room with all its messages, at once or after 30 days",
     .help = "ROOM is a name, or the key in the URL of a private room. The name is free "
-            "afterwards.\nThe question offers the bin. With --yes alone, the room is deleted at "
-            "once.\n" SHARED_HELP,
+            "afterwards.\nThe command offers the bin, which --yes alone skips.\n" SHARED_HELP,
     COMMAND_OPTIONS(room_options),
     .words_max = 1,
     .without_words = "ROOM is missing",

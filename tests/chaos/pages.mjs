@@ -102,8 +102,8 @@ function startOf(all, tables) {
 export class Pages {
   static async open({ cluster, history, ...shared }) {
     const pages = Object.assign(new Pages(), { cluster, people: [] });
-    // A page of 0.7.0 reloads itself, and its node can die meanwhile. Without HTTPS the browser then
-    // shows its error page. Chromium retries that by itself, but its headless shell does not.
+    // A page of 0.7.0 reloads itself, and its node can die meanwhile. Without HTTPS the browser
+    // then shows its error page. Chromium retries that by itself, but its headless shell does not.
     pages.browser = await Browser.start({ kind: 'chromium', isWhole: true });
     for (const [seq, room] of pageRooms.entries()) {
       const record = { op: 'send', id: room, c: 'host', seq, sub: 'a0', try: 1 };

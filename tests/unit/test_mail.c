@@ -126,7 +126,7 @@ static void a_cell_in_the_column_of_addresses_is_empty_or_one_address(void **sta
     assert_list("email\nkari,moe@x.no", false, "“kari,moe@x.no” is not one");
     assert_list("Name,Email\nIsmail,mail.x.no\nAnn,a@x.no", false, "line 2, “mail.x.no” is not");
     assert_list("Email,Name\na@x.no,Ann\nper.x.no", false, "line 3, “per.x.no” is not");
-    assert_list("Navn;Adresse\nAnn;a@x.no\nPer;per.x.no", false, "line 3, “per.x.no” is not");
+    assert_list("Navn;Kontakt\nAnn;a@x.no\nPer;per.x.no", false, "line 3, “per.x.no” is not");
     assert_list("Kari\t\"kari.\nmoe@x.no\"", false, "line 1, “kari. moe@x.no” is not");
     assert_list("Name,Email\nAnn,Ann Lee <a@x.no>\nBob,mailto:b@x.no\nPer,\u00a0\nTotal: 3", false,
                 "a@x.no b@x.no ");
