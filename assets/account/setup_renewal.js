@@ -13,7 +13,8 @@ const UNATTENDED_MS = 600_000; // without input; such a screen must go on showin
 const isSeen = () => !document.hidden && Date.now() - attention.inputAt < UNATTENDED_MS;
 
 const redirect = live.redirect.bind(live);
-live.redirect = (to, ...rest) => {
+live.redirect = async (to, ...rest) => {
+  await Promise.resolve(); // the client gets a refusal before setup_session.js does
   const wasAsleep = Date.now() - resume.renewedAt > ASLEEP_MS;
   if (!resume.hasLapsed || wasAsleep || !isSeen()) return redirect(to, ...rest);
   live.socket.disconnect();

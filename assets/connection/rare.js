@@ -67,6 +67,8 @@ export async function whenLoaded(name, then) {
   then(exports);
 }
 
+addEventListener("phx:navigate", () => document.documentElement.classList.remove("lacks-script"));
+
 /** Loads one script after the other, so only one is tried again if no node has them. */
 export async function loadAllScripts() {
   for (const name of (await rare("all")).names) await rare(name);

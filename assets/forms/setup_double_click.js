@@ -13,10 +13,15 @@ const STEP_MS = 700; // somebody who goes on clicking, as through pictures, gets
 let first;
 
 /** @param {MouseEvent} event */
-function isRepeat({ detail, screenX, screenY, timeStamp }) {
+const controlOf = ({ target }) => (target instanceof Element ? target.closest(CONTROLS) : null);
+
+/** @param {MouseEvent} event */
+function isRepeat(event) {
+  const { detail, screenX, screenY, timeStamp } = event;
   if (detail < 2 || !first) return detail > 1;
   const isNear = Math.hypot(screenX - first.screenX, screenY - first.screenY) < NEAR_PX;
-  return isNear && (detail === 2 || timeStamp - first.timeStamp < STEP_MS);
+  const isSame = !!controlOf(event) && controlOf(event) === controlOf(first);
+  return (isNear || isSame) && (detail === 2 || timeStamp - first.timeStamp < STEP_MS);
 }
 
 /** @param {MouseEvent} event */

@@ -20,12 +20,14 @@ export class KeptFields {
   /** Restores the form's named fields, and from then on stores those that the user changes.
    * @param {HTMLFormElement} form
    * @param {string} origin  what the form was filled from. If that has changed, it is newer than
-   *   the stored values, which then go only into empty fields. */
+   *   the stored values, which then go only into empty fields. Those of an unrelated text stay out. */
   follow(form, origin) {
     const fields = /** @type {Field[]} */ ([...form.querySelectorAll("[name]")]);
     const initial = fields.map(valueOf);
     const kept = JSON.parse(this.store.getItem(this.key) ?? '{"values":{}}');
-    for (const field of fields) {
+    const before = kept.origin ?? "";
+    const isRelated = origin.includes(before) || before.includes(origin);
+    for (const field of isRelated ? fields : []) {
       const value = kept.values[field.name];
       if (value === undefined || (kept.origin !== origin && valueOf(field) !== "")) continue;
       if (isCheckbox(field)) field.checked = value;

@@ -69,14 +69,24 @@ export class Reload {
     this.isOffered = this.isWatching = false;
   }
 
-  /** For a change of room: loads its page if that has another edition. Resolves to true if so.
+  /** For a change of room: loads its page if that has another edition. Resolves only if this page
+   * stays, so that the room must open in it.
+   *
+   * A key between the two pages would be lost. So any key until then gives the load up.
    * @param {string} path @param {() => boolean} isWanted  is asked after the request */
   async load(path, isWanted) {
-    const next = await this.nextEdition(path, Reload.CLICK_MS + 2 * this.requestMs);
+    const key = new Promise(resolve => {
+      addEventListener("keydown", () => resolve(""), { capture: true, once: true });
+    });
+    const request = this.nextEdition(path, Reload.CLICK_MS + 2 * this.requestMs);
+    const next = await Promise.race([request, key]);
+    if (next && isWanted() && this.noteAttempt(next)) {
+      location.assign(path);
+      await key;
+      window.stop();
+      this.notes.removeItem(`${TRIED_KEY} ${next}`);
+    }
     this.isOffered = false;
-    const isLoading = !!next && isWanted() && this.noteAttempt(next);
-    if (isLoading) location.assign(path);
-    return isLoading;
   }
 
   /** Resolves to the edition that a page would have. That is "" if it is this page's edition, if

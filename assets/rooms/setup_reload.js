@@ -113,14 +113,19 @@ async function loadRoom(path) {
   coverWith(path);
   const shown = early.path;
   const isAwaited = () => early.path === shown; // the person may go on meanwhile
-  const isLoading = await reload.load(path, () => isAwaited() && !holdsFiles());
-  if (!isLoading && isAwaited()) links.open(path);
+  await reload.load(path, () => isAwaited() && !holdsFiles());
+  if (isAwaited()) links.open(path);
 }
+
+// Somebody who changes the room with the keyboard may type on before the new page takes keys.
+let usesKeys = false;
+for (const type of ["keydown", "pointerdown"])
+  addEventListener(type, () => (usesKeys = type === "keydown"), true);
 
 links.loadInstead = path => {
   const [, name] = path.split(/[/?#]/);
   const isOtherRoom = name && name !== "-" && `/${name}` !== log.room;
-  if (!reload.isOffered || !isOtherRoom || holdsFiles()) return false;
+  if (!reload.isOffered || !isOtherRoom || usesKeys || holdsFiles()) return false;
   loadRoom(path);
   return true;
 };

@@ -345,10 +345,6 @@ void live_rejected(struct live *live, const char *reason)
     } else {
         buf_add_char(&response, '{');
         json_add_text(&response, "reason", slice_from(reason));
-        if (strcmp(reason, "reload") == 0) {
-            json_add_u64(&response, "status", 503);
-            json_add_text(&response, "token", slice_of(""));
-        }
         buf_add_char(&response, '}');
         reply(live, &live->ref, "error", buf_slice(&response));
     }

@@ -155,7 +155,7 @@ void live_render_only(struct live *live, live_render_fn part);
  * sends it. The live may be freed. */
 void live_opened(struct live *live, struct topic *topic);
 /* Answers `open` with an error. docs/internals/liveview.md lists the reasons under "Joins"; after
- * "stale" or "reload" the browser reloads the page. If it was a patch, the client joins the new
+ * "stale" the browser reloads the page. If it was a patch, the client joins the new
  * address instead. Frees the live. */
 void live_rejected(struct live *live, const char *reason);
 /* Frees the live at once, and sends the browser to a path. */

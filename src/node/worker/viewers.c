@@ -133,7 +133,7 @@ static void on_room_ready(struct room_waiter *waiter, int status)
 {
     struct viewer *viewer = CONTAINER_OF(waiter, struct viewer, waiter);
     if (status != 0) {
-        live_rejected(viewer->live, "reload");
+        live_rejected(viewer->live, "unreadable");
         return;
     }
     opened(viewer);

@@ -292,6 +292,21 @@ describe('scheduled messages', { skip: NodeClock.skip }, () => {
       await escape();
     }
 
+    // They belong to one text: not to another, and not to the same after it was sent.
+    await opener('soup')();
+    await dialog.getByLabel('date and time').fill(time);
+    await dialog.getByLabel('Tue').check();
+    await escape();
+    await opener('cars')();
+    assert.ok(!(await values()).includes(time));
+    await escape();
+    await desk.box.fill('soup');
+    await desk.box.press('Enter');
+    await opener('soup')();
+    assert.equal(await dialog.getByLabel('Tue').isChecked(), false);
+    await escape();
+    await desk.box.fill('');
+
     const { id } = await schedule('one');
     await schedule('two');
     await go(desk, '/-/later');

@@ -140,7 +140,11 @@ test('a later click, a key and the selection of a word still work', limit, async
   await option('Forest green').click();
   await option('Plain silver').dblclick();
   await hasVoted(['silver']);
-  await option('Plain silver').click();
+  // A finger's second tap may land far from the first.
+  const { x, y } = await option('Plain silver').boundingBox();
+  await page.mouse.click(x + 10, y + 10);
+  await page.mouse.move(x + 40, y + 10);
+  for (const way of ['down', 'up']) await page.mouse[way]({ clickCount: 2 });
   await hasVoted([]);
   for (const wanted of [['silver'], []]) {
     await option('Plain silver').press('Enter');

@@ -8,6 +8,7 @@ import { after, afterEach, before, test } from 'node:test';
 import WebSocket from 'ws';
 import { leaveUnseen, setHidden } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
+import { Cluster } from '../../lib/cluster.mjs';
 import { png } from '../../lib/file_sender.mjs';
 import { request } from '../../lib/http.mjs';
 import { admit, remove, transferTo } from '../../lib/members.mjs';
@@ -35,8 +36,8 @@ const offer = tab => tab.page.locator('#updated');
 
 /* Opens an outdated page. Its next load is current, unless it `staysOld`. If it `hasScripts`, some
  * node still has the rarely used scripts of its release. */
-async function visitOutdated(path, { staysOld = false, hasScripts = true } = {}) {
-  const tab = await browser.tab({ isNew: true });
+async function visitOutdated(path, { staysOld = false, hasScripts = true, ...options } = {}) {
+  const tab = await browser.tab({ isNew: true, ...options });
   const { page } = tab;
   tab.probes = 0;
   page.on('request', request => {
@@ -155,45 +156,56 @@ test('it stays while somebody sees it, or has only just left it', limit, async (
   await reloads(tab);
 });
 
-/* Holds the request with which a change of room makes sure that its page can be loaded. */
-async function holdProbe(tab, path) {
-  const probe = new Promise(resolve => {
-    tab.page.route(node.url + path, resolve, { times: 1 });
-  });
-  await tab.page.evaluate('livetea.Reload.CLICK_MS = 60_000');
-  await tab.page.locator(`.side a[href="${path}"]`).click();
-  return probe;
-}
-
-test('a change of room loads it, with the keys that are typed meanwhile', limit, async () => {
+test('a click on another room loads it, and Back returns to the draft', limit, async () => {
   await addRooms(cluster, 'Kari', ['design']);
   const tab = await visitOutdated('/lobby');
   await tab.type('for the lobby');
-  const probe = await holdProbe(tab, '/design');
-  await tab.page.keyboard.type('hello\nand th');
-  await probe.continue();
+  await tab.page.evaluate('livetea.Reload.CLICK_MS = 60_000');
+  await tab.page.locator('.side a[href="/design"]').click();
   await reloads(tab);
-  await tab.page.keyboard.type('en');
-  await tab.sees('hello');
-  assert.deepEqual([await tab.path(), await tab.text], ['/design', 'and then']);
-  assert.equal(await offer(tab).count(), 0);
+  assert.deepEqual([await tab.path(), await offer(tab).count()], ['/design', 0]);
   await tab.page.goBack();
   await becomes(() => tab.text, 'for the lobby');
 });
 
-test('the room opens without a load if its page cannot be loaded', limit, async () => {
-  await addRooms(cluster, 'Kari', ['ops']);
-  const tab = await visitOutdated('/lobby');
-  tab.expected.push(/ERR_FAILED/);
-  const probe = await holdProbe(tab, '/ops');
-  await tab.page.keyboard.type('hello\nand th');
-  await probe.abort();
-  await tab.page.locator('#log[data-room="/ops"]').waitFor();
-  await tab.page.keyboard.type('en');
-  await tab.sees('hello');
-  await becomes(() => tab.text, 'and then');
-  await tab.assertSamePage();
-});
+/* Clicks a room, and resolves to its first request of this type, which is held. */
+async function clickAndHold(tab, path, type) {
+  const held = new Promise(resolve => {
+    tab.page.route(node.url + path, route =>
+      route.request().resourceType() === type ? resolve(route) : route.continue(),
+    );
+  });
+  await tab.page.evaluate('livetea.Reload.CLICK_MS = 60_000');
+  await tab.page.locator(`.side a[href="${path}"]`).click({ noWaitAfter: true });
+  return held;
+}
+
+const reasonsToStay = {
+  'somebody types during the first request': (tab, path) => clickAndHold(tab, path, 'fetch'),
+  'somebody types during the load': (tab, path) => clickAndHold(tab, path, 'document'),
+  'its page cannot be loaded': async (tab, path) => {
+    tab.expected.push(/ERR_FAILED/);
+    await (await clickAndHold(tab, path, 'fetch')).abort();
+    await tab.page.locator(`#log[data-room="${path}"]`).waitFor();
+  },
+  'the keyboard has chosen it': async (tab, path) => {
+    await tab.page.locator(`.side a[href="${path}"]`).press('Enter');
+    await tab.page.locator(`#log[data-room="${path}"]`).waitFor();
+  },
+};
+for (const [i, [reason, change]] of Object.entries(reasonsToStay).entries()) {
+  test(`a room opens without a load if ${reason}`, limit, async () => {
+    await addRooms(cluster, 'Kari', [`room-${i}`]);
+    const tab = await visitOutdated('/lobby', { serviceWorkers: 'block' });
+    tab.expected.push(/Service Worker registration blocked/);
+    await change(tab, `/room-${i}`);
+    await tab.page.keyboard.type('hello\nand then', { delay: 10 });
+    await tab.page.locator(`#log[data-room="/room-${i}"]`).waitFor();
+    await tab.sees('hello');
+    await becomes(() => tab.text, 'and then');
+    await tab.assertSamePage();
+  });
+}
 
 test('it waits for a chosen file, and for its upload', limit, async () => {
   const tab = await visitOutdated('/lobby');
@@ -316,15 +328,9 @@ test('after a move, it waits until its own address works again', limit, async ()
   assert.equal(await tab.text, 'a draft');
 });
 
-test('a page outlives the only node that it was loaded with', limit, async t => {
-  const grown = await startTeam({ nodes: 1 });
-  t.after(() => grown.down());
+/* Resolves to the new node once the page has moved there. */
+async function replaceOnlyNode(grown, tab) {
   const [first] = grown.nodes;
-  const tab = await browser.visit(first.url, '/lobby', { name: 'Kari', team: grown, isNew: true });
-  const { page } = tab;
-  tab.expectsLoss().expected.push(/Failed to load resource/);
-  await tab.mark();
-  await tab.type('a draft');
   const second = await grown.startNode();
   await admit(grown, second);
   await tab.hasAllScripts();
@@ -337,6 +343,19 @@ test('a page outlives the only node that it was loaded with', limit, async t => 
   const since = Date.now();
   await second.start().ready();
   await tab.backSince(since);
+  return second;
+}
+
+test('a page outlives the only node that it was loaded with', limit, async t => {
+  const grown = await startTeam({ nodes: 1 });
+  t.after(() => grown.down());
+  const [first] = grown.nodes;
+  const tab = await browser.visit(first.url, '/lobby', { name: 'Kari', team: grown, isNew: true });
+  const { page } = tab;
+  tab.expectsLoss().expected.push(/Failed to load resource/);
+  await tab.mark();
+  await tab.type('a draft');
+  const second = await replaceOnlyNode(grown, tab);
   await tab.assertSamePage();
 
   // That node takes no form from this page, so the draft stays in this tab.
@@ -354,6 +373,18 @@ test('a page outlives the only node that it was loaded with', limit, async t => 
   assert.equal(await allows(first.url, token), true);
   assert.equal(await allows(first.url, token.slice(0, -2)), false);
   assert.equal(await allows('http://stranger.example', token), false);
+});
+
+test('a visitor can sign out after that, too', limit, async t => {
+  const grown = await Cluster.start({ nodes: 1 });
+  t.after(() => grown.down());
+  const tab = await browser.visit(grown.nodes[0].url, '/', { name: 'Kari', isNew: true });
+  tab.expectsLoss().expected.push(/Failed to load resource/);
+  const second = await replaceOnlyNode(grown, tab);
+  await tab.page.locator('#rename summary').click();
+  await tab.page.getByRole('button', { name: 'Sign out' }).click();
+  await tab.page.waitForURL(`${second.url}/`);
+  await tab.page.locator('#name-form').waitFor();
 });
 
 test('only the address of a member gets an origin token', limit, async () => {
