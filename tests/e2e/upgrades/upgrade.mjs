@@ -240,6 +240,10 @@ async function keepsTakenBack(node) {
   assert.deepEqual(items.map(({ text, failed }) => [text, failed]), [['paused', 'restored']]);
   const warnings = async () => (await node.status()).members[0].bot_warnings.join('\n');
   await until('her bot is named', async () => /no longer read: of-vera/.test(await warnings()));
+  await mustAsk(node, 'POST /api/rooms/cellar/bin', node.cluster.token(), { undo: true });
+  const { rooms } = await mustAsk(node, 'GET /api/rooms', await signIn(node, 'vera'));
+  const { binned, archived } = rooms.find(({ room }) => room === 'cellar');
+  assert.deepEqual([!!binned, archived], [false, true]);
 }
 
 async function keepsProfile(node, una) {
