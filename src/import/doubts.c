@@ -43,14 +43,15 @@ static size_t warn_of_matches(struct import *import, bool are_listed)
         const struct account *likely = find_likely(import->past.chat.accounts, person, &taken);
         if (likely == NULL) continue;
         people_warn(import, person);
-        if (are_listed)
+        if (are_listed) {
             buf_printf(&import->warnings,
                        "may be %s. Write %s into the column same_as, or - for another person.\n",
                        likely->login, likely->login);
-        else
+        } else {
             buf_printf(&import->warnings,
                        "may be %s, but is not in users.json, and so gets another account.\n",
                        likely->login);
+        }
         count++;
     }
     table_clear(&taken);

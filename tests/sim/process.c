@@ -190,6 +190,7 @@ void __wrap_EVP_CIPHER_CTX_free(EVP_CIPHER_CTX *context)
 
 uint64_t __wrap_clock_ns(void);
 uint64_t __wrap_clock_ms(void);
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 uint64_t __wrap_clock_boot_ms(void);
 int64_t __wrap_clock_wall_ms(void);
 void __wrap_crypto_random(void *out, size_t len);

@@ -16,6 +16,7 @@ static struct trusted_date date;
 static int64_t passed_ms, slept_ms, jumped_ms;
 
 /* The kernel's clocks. A sleep stops only the monotonic one, and a jump moves only the date. */
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming) */
 int __wrap_clock_gettime(clockid_t which, struct timespec *now);
 int __wrap_clock_gettime(clockid_t which, struct timespec *now)
 {
