@@ -72,6 +72,7 @@ export class OwnForm {
   /** @param {string} sentence */
   explain(sentence) {
     this.refusal.textContent = sentence;
+    if (sentence) this.refusal.scrollIntoView({ block: "nearest" });
   }
 
   /** Runs an action, unless one is running already. @param {Action} act */
