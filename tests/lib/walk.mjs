@@ -56,7 +56,7 @@ const fillObject = (object, values) =>
   JSON.parse(fill(JSON.stringify(object).replaceAll('"NUMBER"', 'NUMBER'), values));
 
 const tokens =
-  /(data-phx-session="|nonce-|nonce="|name="(?:nonce|_csrf_token)" value="|livetea=|"token":"|\?ticket=)[^"';]*/g;
+  /(data-phx-session="|nonce-|nonce="|name="(?:nonce|_csrf_token)" value="|livetea=|"(?:origin_)?token":"|\?ticket=)[^"';]*/g;
 
 /* Returns a function that blanks the real and the made-up values of the request `sent`. */
 function blanker(sent, values, twin) {

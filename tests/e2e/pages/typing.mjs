@@ -110,6 +110,7 @@ test(
       const { url } = cluster.nodes[(SEED + i) % 3];
       const tab = await browsers[i].visit(url, `/lobby/thread/${thread}`, { name, team: cluster });
       tab.expectsLoss().expected.push(/ERR_CONNECTION|status of 404|Refused to execute|rare_/);
+      tab.expected.push(/push timeout/); // of a report on reading that met its node's stop
       await tab.mark();
       typists.push(new Typist(tab, name, thread, 2 * SEED + i));
     }
