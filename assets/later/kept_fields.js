@@ -20,7 +20,8 @@ export class KeptFields {
   /** Restores the form's named fields, and from then on stores those that the user changes.
    * @param {HTMLFormElement} form
    * @param {string} origin  what the form was filled from. If that has changed, it is newer than
-   *   the stored values, which then go only into empty fields. Those of an unrelated text stay out. */
+   *   the stored values, which then go only into empty fields. Those of an unrelated text stay
+   *   out. */
   follow(form, origin) {
     const fields = /** @type {Field[]} */ ([...form.querySelectorAll("[name]")]);
     const initial = fields.map(valueOf);

@@ -78,7 +78,7 @@ static struct ends ends_of(uint32_t before, struct slice run, struct slice shown
 /* Moves a part of the text to `len`, and returns where it ends then. */
 static size_t keep(struct buf *text, size_t len, struct slice part)
 {
-    memmove(text->at + len, part.at, part.len);
+    if (part.len > 0) memmove(text->at + len, part.at, part.len);
     return len + part.len;
 }
 
