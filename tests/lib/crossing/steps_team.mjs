@@ -100,8 +100,9 @@ step('a guest is invited by mail, and follows its link', async () => {
   await api(gudrun, 'PUT /api/me/status', { text: PERSONAL[2] });
   // Her browser asks for English, so the language has to come from her account.
   await api(gudrun, 'PATCH /api/me', { language: 'de' });
-  await page.locator('html[lang=de]').waitFor();
+  await page.locator('#strips[data-language=de]').waitFor({ state: 'attached' });
   await tab.open(`${nodeOf(gudrun).url}/news`);
+  assert.equal(await page.getAttribute('html', 'lang'), 'de');
   await cluster.level();
   expected.log = await auditLog();
   assert.ok(expected.log.includes('gudrun joined as a guest, invited by ada'));
