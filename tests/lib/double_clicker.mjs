@@ -66,14 +66,16 @@ function readState() {
 
 export class DoubleClicker {
   requests = []; // other than frames
+  windows = []; // the browser reports these late, so they cannot be assigned to one click
   loading = new Set();
 
   constructor(tab) {
     const { page } = tab;
     Object.assign(this, { tab, page });
     tab.expected.push(/status of 4\d\d/, /\?\n\n/); // refused forms, and the browser's questions
-    for (const name of ['dialog', 'filechooser', 'download', 'popup'])
-      page.on(name, () => this.requests.push(name));
+    page.on('dialog', () => this.requests.push('dialog'));
+    for (const name of ['filechooser', 'download', 'popup'])
+      page.on(name, () => this.windows.push(name));
     page.on('request', request => {
       this.loading.add(request);
       if (request.isNavigationRequest() || request.method() !== 'GET')
@@ -89,6 +91,7 @@ export class DoubleClicker {
   async open(url) {
     await this.page.mouse.move(0, 0);
     await this.page.goto(url);
+    this.windows = [];
     this.requests.length = this.tab.sent.length = this.tab.received.length = 0;
     await this.settle(0);
   }
@@ -144,8 +147,10 @@ export class DoubleClicker {
     const once = await this.click(control);
     if (!once) return null;
     const twice = await this.press(2);
-    return Object.keys(once)
+    const changes = Object.keys(once)
       .filter(key => !isDeepStrictEqual(once[key], twice[key]))
       .map(key => `${key}: ${JSON.stringify(once[key])} became ${JSON.stringify(twice[key])}`);
+    const repeated = this.windows.filter((name, i) => this.windows.indexOf(name) < i);
+    return [...changes, ...repeated.map(name => `another ${name}`)];
   }
 }
