@@ -16,14 +16,15 @@ export const firstNodes = withHome(listed);
 export const nodes = listed.length ? withHome(listed) : [];
 
 let originQuery = "";
+let isRemoved = false; // the page's own node is no longer a member
 
 /** Takes what a node reports about the members.
  * @param {string[]} members  their origins
  * @param {string} token  for nodes that do not know the page's origin: src/chat/accounts/token.h */
 export function setMembers(members, token) {
   if (nodes.length) nodes.splice(0, nodes.length, ...withHome(members));
-  const isRemoved = listed.includes(home) && !members.includes(home);
-  originQuery = isRemoved ? `?origin_token=${token}` : "";
+  isRemoved = listed.includes(home) && !members.includes(home);
+  originQuery = token && `?origin_token=${token}`;
 }
 
 /** Returns a path for a request to another node. @param {string} path */
@@ -61,7 +62,8 @@ export async function findReady(origins, ms, orRunning) {
   const stop = new AbortController(), timer = setTimeout(() => stop.abort(), ms);
   let running = "";
   const found = await Promise.any(origins.map(async origin => {
-    const response = await fetch(origin + withOriginToken("/readyz"),
+    // A node of 0.7.0 rejects the parameter, so a probe has it only if it must.
+    const response = await fetch(origin + (isRemoved ? withOriginToken("/readyz") : "/readyz"),
       { signal: stop.signal, credentials: "omit", cache: "no-store", redirect: "manual" });
     const text = await response.text();
     if (text === "ready\n") return origin;

@@ -76,6 +76,9 @@ export function programOf(release) {
   return execFileSync(script, [release], { encoding: 'utf8' }).trim();
 }
 
+/* The stock client warns of a node whose release has another version of it. */
+export const otherClient = /^LiveView asset version mismatch/;
+
 /* Why tests are skipped if programOf returns null. */
 export const noOldRelease = 'needs an earlier release, which only a full git clone has';
 

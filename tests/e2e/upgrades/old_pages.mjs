@@ -6,7 +6,7 @@ import { after } from 'node:test';
 import { leaveUnseen } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
-import { noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { noOldRelease, otherClient, programOf } from '../../lib/old_release.mjs';
 import { story } from '../../lib/story.mjs';
 import { enable } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
@@ -31,6 +31,7 @@ const setIdleTime = (tab, ms) =>
 async function visit(name, draft) {
   const tab = await browser.visit(cluster.nodes[0].url, '/lobby', { name, team: cluster });
   tab.expectsLoss().expected.push(/ERR_CONNECTION_REFUSED|status of 404|Refused to execute/);
+  tab.expected.push(otherClient);
   await tab.type(draft);
   await tab.mark();
   await setIdleTime(tab, Infinity);

@@ -12,7 +12,7 @@ import { Browser } from '../../lib/browser.mjs';
 import { Cluster, differences, run } from '../../lib/cluster.mjs';
 import { NEWEST_FORMAT, OLDEST_FORMAT } from '../../lib/formats.mjs';
 import { transferTo } from '../../lib/members.mjs';
-import { noOldRelease, programOf } from '../../lib/old_release.mjs';
+import { noOldRelease, otherClient, programOf } from '../../lib/old_release.mjs';
 import { outputOf } from '../../lib/requests.mjs';
 import { addPerson, ask, askOnce, enable, must, operate, signIn } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
@@ -92,6 +92,7 @@ describe('a rolling upgrade from 0.7.0 under load', { skip: !old && noOldRelease
   async function openPage(node) {
     const tab = await signedIn.shift().open(`${node.url}/pages`);
     tabs.push(tab.expectsLoss());
+    tab.expected.push(otherClient);
     await tab.mark();
     await tab.page.evaluate(() => { window.livetea.Reload.IDLE_MS = Infinity; });
     await tab.type('draft');
