@@ -31,7 +31,7 @@ async function postDuringRestarts(t, size, restarts) {
       ca,
       ms: deadline(15_000),
     }).catch(error => ({ status: error.message }));
-    posts.push(response.then(({ status }) => ({ text, status })));
+    posts.push(response.then(({ status, text: body }) => ({ text, status, body })));
   }, EVERY_MS);
   try {
     for (let i = 0; i < restarts; i++) {
