@@ -1,15 +1,16 @@
 // The choice of language for pages and pushes. The API stays English.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { leaveUnseen } from '../../lib/background.mjs';
+import { leaveUnseen, setHidden } from '../../lib/background.mjs';
 import { Browser } from '../../lib/browser.mjs';
 import { View } from '../../lib/phoenix.mjs';
 import { translated } from '../../lib/po.mjs';
 import { PushService, pushArgs } from '../../lib/push_service.mjs';
 import { Guest, addPerson, ask, must, operate, startTeam, tokenOf } from '../../lib/team.mjs';
 import { tearDown } from '../../lib/teardown.mjs';
-import { deadline, until } from '../../lib/wait.mjs';
+import { deadline, pause, until } from '../../lib/wait.mjs';
 
+const CHANCE_MS = 3500; // for a reload that must not happen; a page looks at most 3 s later
 const limit = { timeout: deadline(120_000) };
 const REMOVED = 'This message was removed.';
 const tabs = {}; // by language
@@ -144,7 +145,7 @@ test('pushes follow the newest subscription, until the person chooses', limit, a
   assert.equal((await languageEvents()).length, earlier + 4);
 });
 
-test('a new choice reloads open pages, and keeps their drafts', limit, async () => {
+test('a new choice reloads hidden pages, and keeps their drafts', limit, async () => {
   const room = await browser.visit(node.url, '/lobby', {
     name: 'Mei',
     team: cluster,
@@ -163,6 +164,7 @@ test('a new choice reloads open pages, and keeps their drafts', limit, async () 
   await settings.accessible();
   await settings.page.close();
 
+  await leaveUnseen(room);
   await shows(room, '#send', translated('ja', 'Send'));
   await room.connected();
   assert.equal(await room.page.inputValue('#compose'), 'half a thought');
@@ -198,8 +200,10 @@ test('a new choice waits for an open dialog and for attached files', limit, asyn
     await call('Luc', 'PATCH /api/me', { language });
     await write(`Luc reads ${language}`);
     await tab.sees(`Luc reads ${language}`);
-    await tab.drawn();
+    await leaveUnseen(tab);
+    await pause(CHANCE_MS);
     await tab.assertSamePage();
+    await setHidden(tab, false);
     assert.deepEqual(tab.complaints, []);
   }
   await tab.mark();
@@ -207,6 +211,7 @@ test('a new choice waits for an open dialog and for attached files', limit, asyn
   await tab.page.getByRole('dialog').waitFor();
   await assertWaits('de');
   await tab.page.keyboard.press('Escape');
+  await leaveUnseen(tab);
   await shows(tab, '#send', translated('de', 'Send'));
   await tab.connected();
   await tab.mark();
@@ -220,6 +225,7 @@ test('a new choice waits for an open dialog and for attached files', limit, asyn
   await tab.page.getByText('menu.txt').first().waitFor();
   await assertWaits('fr');
   await tab.page.click('#send');
+  await leaveUnseen(tab);
   await shows(tab, '#send', translated('fr', 'Send'));
   await tab.page.locator('#messages').getByText('menu.txt').waitFor();
   await tab.context.close();

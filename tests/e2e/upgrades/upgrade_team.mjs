@@ -92,7 +92,8 @@ describe('a rolling upgrade from 0.7.0 under load', { skip: !old && noOldRelease
   async function openPage(node) {
     const tab = await signedIn.shift().open(`${node.url}/pages`);
     tabs.push(tab.expectsLoss());
-    tab.expected.push(otherClient);
+    // An outdated page requests all its scripts, also at nodes of the other release.
+    tab.expected.push(otherClient, /status of 404|Refused to execute script/);
     await tab.mark();
     await tab.page.evaluate(() => { window.livetea.Reload.IDLE_MS = Infinity; });
     await tab.type('draft');
