@@ -1,6 +1,6 @@
 // Sets up the stock LiveView client. mover.js takes it to another node when its own fails.
 // docs/internals/liveview.md explains the parameters and the topic "say".
-import { filesAt, findReady, firstNodes, nodes } from "./connection.js";
+import { findReady, firstNodes, nodes, serving } from "./connection.js";
 import { FileUrls } from "./file_urls.js";
 import { accept, language } from "../base/language.js";
 import { Mover } from "./mover.js";
@@ -201,7 +201,7 @@ export const say = live.getSocket().channel("say", () => ({ session: token() }))
 // These hooks may add messages, so they must run before the outbox gives up its turn to send.
 addEventListener("pagehide", () => run(hooks.pageHide));
 export const outbox = new Outbox(store, person, cluster);
-export const fileUrls = new FileUrls(filesAt, origin => firstNodes.includes(origin));
+export const fileUrls = new FileUrls(serving, origin => firstNodes.includes(origin));
 export const device = new PushDevice(store, person, () => rare("subscribe"));
 /** @param {string} event @param {object} value @param {() => void} callback */
 export function push(event, value, callback) {

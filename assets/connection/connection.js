@@ -45,9 +45,6 @@ export const serving = () => current;
 /** Returns the origin for links and forms. */
 export const pageAt = () => (hasPages ? current : location.origin);
 
-/** Returns the origin for files. Behind a proxy, the shared name reaches later nodes. */
-export const filesAt = () => (hasPages || firstNodes.includes(current) ? current : home);
-
 /** Sets the node for the next connection, and for files. @param {string} origin */
 export function setServing(origin) {
   current = origin;
