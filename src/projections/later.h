@@ -28,7 +28,7 @@ enum { LATER_MAX = 1000 }; /* items of one person */
 /* Returns the item that is due because of this event, or NULL. Takes any event. */
 const struct later_row *later_made_due(const struct projections *projections,
                                        const struct event *event);
-/* What a reminder shows in place of its expired message. */
+/* Returns the text that a reminder shows after its message has expired. */
 struct wording later_expired_wording(uint8_t language);
 bool later_is_full(const struct projections *projections, const struct sender_id *person);
 /* Did a full list ignore this later_set, which has made the event `number`? If the projections lack
